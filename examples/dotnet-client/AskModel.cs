@@ -51,14 +51,11 @@ public static class AskModel
         );
         try
         {
-            var answer = await client.Inference.InferAsync(
-                args[1],
-                request =>
-                {
-                    foreach (var argument in args[2..])
-                        Give(request, argument);
-                }
-            );
+            var answer = await client.Inference.InferAsync(args[1], request =>
+            {
+                foreach (var argument in args[2..])
+                    Give(request, argument);
+            });
             await output.WriteLineAsync($"{answer.Model}@{answer.Version}");
             foreach (var tensor in answer.Outputs)
                 await output.WriteLineAsync($"{tensor.Name} = {Text(tensor)}");

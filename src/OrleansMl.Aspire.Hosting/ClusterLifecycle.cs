@@ -42,9 +42,11 @@ internal static class ClusterLifecycle
 
             states[change.Resource.Name] = StateOf(change.Snapshot);
             var state = Summarize(states.Values);
-            await start.Notifications.PublishUpdateAsync(
-                cluster,
-                snapshot => snapshot with { State = state }
+            await start.Notifications.PublishUpdateAsync(cluster, snapshot =>
+                snapshot with
+                {
+                    State = state,
+                }
             );
         }
     }

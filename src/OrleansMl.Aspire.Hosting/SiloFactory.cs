@@ -37,9 +37,8 @@ internal abstract class SiloFactory(string prefix, string variablePrefix)
         silo.WithHttpEndpoint(name: Endpoint, isProxied: false)
             .WithEndpoint(Endpoint, endpoint => endpoint.TargetHost = Loopback)
             .WithHttpHealthCheck($"{prefix}/health/ready")
-            .WithUrlForEndpoint(
-                Endpoint,
-                _ => new() { Url = $"{prefix}/console", DisplayText = "Console" }
+            .WithUrlForEndpoint(Endpoint, _ =>
+                new() { Url = $"{prefix}/console", DisplayText = "Console" }
             )
             .WithParentRelationship(cluster.Resource)
             .WithEnvironment($"{variablePrefix}Silo__Name", silo.Resource.Name)

@@ -75,8 +75,8 @@ internal sealed class CliSession : IDisposable
         new()
         {
             Endpoints = Endpoints,
-            ApiKey =
-                Arguments.GetValue(GlobalOptions.ApiKey) ?? Environment.Variable("OML_API_KEY"),
+            ApiKey = Arguments.GetValue(GlobalOptions.ApiKey)
+                ?? Environment.Variable("OML_API_KEY"),
             TimeProvider = Environment.TimeProvider,
             // Interactive use: report a silo that was never started within seconds, but wait for a cluster that has an outage.
             MaxRetries = QuickRetries,

@@ -24,8 +24,8 @@ internal static class InstalledExamples
 
         string[] roots = [baseDirectory, Path.Combine(baseDirectory, "..")];
         return roots
-                .Select(root => Path.GetFullPath(Path.Combine(root, arg)))
-                .FirstOrDefault(File.Exists)
+            .Select(root => Path.GetFullPath(Path.Combine(root, arg)))
+            .FirstOrDefault(File.Exists)
             ?? arg;
     }
 }

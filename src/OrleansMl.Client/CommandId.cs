@@ -24,17 +24,13 @@ public static class CommandId
             ((UInt128)BinaryPrimitives.ReadUInt16BigEndian(random) << 64)
             | BinaryPrimitives.ReadUInt64BigEndian(random[2..]);
         var value = (milliseconds << 80) | low;
-        return string.Create(
-            26,
-            value,
-            static (text, bits) =>
+        return string.Create(26, value, static (text, bits) =>
+        {
+            for (var i = text.Length - 1; i >= 0; i--)
             {
-                for (var i = text.Length - 1; i >= 0; i--)
-                {
-                    text[i] = Alphabet[(int)(bits & 31)];
-                    bits >>= 5;
-                }
+                text[i] = Alphabet[(int)(bits & 31)];
+                bits >>= 5;
             }
-        );
+        });
     }
 }

@@ -87,12 +87,10 @@ public static class ConsoleEndpoints
         // The live components' connection is authenticated like any request, and each component rechecks its viewer.
         pages.MapBlazorHub("/_blazor").FiltersByProject().Add(RejectWhenStopping);
         pages
-            .MapGet(
-                "/{**path}",
-                Task (HttpContext context) =>
-                    throw new Contracts.NotFoundException(
-                        $"Page {context.Request.Path} was not found in the console."
-                    )
+            .MapGet("/{**path}", Task (HttpContext context) =>
+                throw new Contracts.NotFoundException(
+                    $"Page {context.Request.Path} was not found in the console."
+                )
             )
             .FiltersByProject();
     }
@@ -101,8 +99,7 @@ public static class ConsoleEndpoints
     // shutdown until its timeout.
     private static void RejectWhenStopping(EndpointBuilder endpoint)
     {
-        var take =
-            endpoint.RequestDelegate
+        var take = endpoint.RequestDelegate
             ?? throw new InvalidOperationException(
                 $"Internal error: the console's endpoint {endpoint.DisplayName} has no request handler."
             );

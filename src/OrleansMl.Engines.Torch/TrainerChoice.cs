@@ -80,12 +80,8 @@ internal sealed class TrainerChoice(
         }
 
         if (Plan.Refits)
-            return new RefitTraining(
-                context,
-                Plan,
-                tables.Loader,
-                LossRecorder,
-                () => batcher.Value
+            return new RefitTraining(context, Plan, tables.Loader, LossRecorder, () =>
+                batcher.Value
             );
         if (IsFitted(Plan))
             return new FittedTraining(

@@ -150,9 +150,8 @@ public static class GatewayEndpoints
     {
         routes.MapOpenApi("/openapi/{documentName}.json").IsOpen();
         routes
-            .MapScalarApiReference(
-                "/docs",
-                options => options.WithTitle("OrleansMl").DisableDefaultFonts()
+            .MapScalarApiReference("/docs", options =>
+                options.WithTitle("OrleansMl").DisableDefaultFonts()
             )
             .IsOpen();
     }

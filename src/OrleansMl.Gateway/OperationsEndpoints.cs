@@ -13,10 +13,8 @@ internal static class OperationsEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         routes
-            .MapGet(
-                "/api/v1/status",
-                async (ClusterStatusReader reader, HttpContext context) =>
-                    await reader.ReadAsync(Caller.Of(context).Grant, context.RequestAborted)
+            .MapGet("/api/v1/status", async (ClusterStatusReader reader, HttpContext context) =>
+                await reader.ReadAsync(Caller.Of(context).Grant, context.RequestAborted)
             )
             .Needs(Permission.Read)
             .FiltersByProject()

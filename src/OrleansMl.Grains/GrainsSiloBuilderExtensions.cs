@@ -206,13 +206,11 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<DatasetScoring>();
         services.AddShardWork<ScoringShards>(ScoringShards.Name);
         services.AddSingleton<RequestScoring>();
-        services.AddWork<ScoringWork>(
-            ScoringWork.Kind,
-            options =>
-                options.Slots = provider =>
-                    provider.GetRequiredService<ILocalPredictor>().Available
-                        ? provider.GetRequiredService<IOptions<ScoringOptions>>().Value.Slots
-                        : 0
+        services.AddWork<ScoringWork>(ScoringWork.Kind, options =>
+            options.Slots = provider =>
+                provider.GetRequiredService<ILocalPredictor>().Available
+                    ? provider.GetRequiredService<IOptions<ScoringOptions>>().Value.Slots
+                    : 0
         );
 
         services.AddCheckedOptions<ScheduleOptions>(ScheduleOptions.Section);
@@ -369,8 +367,7 @@ public static class GrainsSiloBuilderExtensions
             .Configure<IServiceProvider>(
                 (options, provider) =>
                 {
-                    var root =
-                        provider.GetKeyedService<IConfiguration>(ConfigurationKey)
+                    var root = provider.GetKeyedService<IConfiguration>(ConfigurationKey)
                         ?? provider.GetRequiredService<IConfiguration>();
                     root.GetSection(section).Bind(options);
                 }

@@ -64,9 +64,8 @@ internal static class HealthEndpoints
                 }
             )
             .IsOpen();
-        app.MapGet(
-                "/health",
-                (SiloCondition condition) => Results.Json(new { problems = condition.Problems })
+        app.MapGet("/health", (SiloCondition condition) =>
+                Results.Json(new { problems = condition.Problems })
             )
             .Needs(Permission.Read, ModelScope.All)
             .FiltersByProject();

@@ -99,11 +99,11 @@ public sealed partial record LibTorchInstallation(string Folder, string Version)
 
         // Conda's Python package only links to the environment's libraries.
         return candidates
-                .Select(folder => new FileInfo(Path.Combine(folder, CpuLibrary)))
-                .Where(file => file.Exists)
-                .Select(file => file.ResolveLinkTarget(returnFinalTarget: true) ?? file)
-                .Select(file => Path.GetDirectoryName(file.FullName))
-                .FirstOrDefault()
+            .Select(folder => new FileInfo(Path.Combine(folder, CpuLibrary)))
+            .Where(file => file.Exists)
+            .Select(file => file.ResolveLinkTarget(returnFinalTarget: true) ?? file)
+            .Select(file => Path.GetDirectoryName(file.FullName))
+            .FirstOrDefault()
             ?? throw new InvalidOperationException(
                 $"expected a conda or virtual environment with PyTorch, or an unpacked LibTorch archive, but '{root}' has no {CpuLibrary} in lib, torch/lib or lib/python3*/site-packages/torch/lib."
             );

@@ -271,8 +271,7 @@ internal sealed partial class EpollConnection
             if (_isShut)
                 return;
             _isShut = true;
-            _reason =
-                reason
+            _reason = reason
                 ?? new ConnectionAbortedException("The connection was closed by this server.");
         }
         _socket.Close(reset: reason is not null);

@@ -54,9 +54,8 @@ internal sealed class TypedRowCheck
             var value = member.Get(row);
             var isValid = member.Kind switch
             {
-                ColumnKind.Vector => Array.TrueForAll(
-                    ReadVector(member, value, index),
-                    number => float.IsFinite((float)number)
+                ColumnKind.Vector => Array.TrueForAll(ReadVector(member, value, index), number =>
+                    float.IsFinite((float)number)
                 ),
 
                 // A model's inputs are 32-bit numbers.

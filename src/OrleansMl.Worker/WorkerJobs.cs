@@ -36,14 +36,12 @@ internal sealed class WorkerJobs(IServiceProvider services) : IWorkerJobs
             ScoringCheckJob check => Create<AcceleratorCheckRunner>().Run(check),
             GradientCheckJob check => Create<AcceleratorCheckRunner>().Run(check, silo.Observer),
             LocalTrainingCheckJob check => Create<AcceleratorCheckRunner>()
-                .Run(
-                    check,
-                    gpu =>
-                        LocalTrainingCheck.Measure(
-                            check,
-                            gpu,
-                            services.GetRequiredService<TimeProvider>()
-                        )
+                .Run(check, gpu =>
+                    LocalTrainingCheck.Measure(
+                        check,
+                        gpu,
+                        services.GetRequiredService<TimeProvider>()
+                    )
                 ),
             _ => throw new NotSupportedException(
                 $"This worker has no runner for a {job.GetType().Name}."

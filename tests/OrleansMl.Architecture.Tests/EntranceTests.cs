@@ -88,9 +88,8 @@ public sealed partial class EntranceTests
         ];
         var exempt = Exempt.Values.SelectMany(names => names).ToList();
 
-        Assert.DoesNotContain(
-            entrances.Except(exempt),
-            name => !tests.Contains($"\"{name}\"", StringComparison.Ordinal)
+        Assert.DoesNotContain(entrances.Except(exempt), name =>
+            !tests.Contains($"\"{name}\"", StringComparison.Ordinal)
         );
         Assert.Empty(exempt.Except(entrances));
     }

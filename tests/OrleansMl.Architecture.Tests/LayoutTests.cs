@@ -146,12 +146,10 @@ public sealed partial class LayoutTests
 
     [Fact]
     public void The_console_takes_every_permission_beyond_reading_from_OperationAccess() =>
-        Assert.DoesNotContain(
-            SourceTree.Files("*.cs").Concat(SourceTree.Files("*.razor")),
-            path =>
-                path.StartsWith("src/OrleansMl.Console/", StringComparison.Ordinal)
-                && PermissionBeyondReading()
-                    .IsMatch(File.ReadAllText(Path.Combine(SourceTree.Root, path)))
+        Assert.DoesNotContain(SourceTree.Files("*.cs").Concat(SourceTree.Files("*.razor")), path =>
+            path.StartsWith("src/OrleansMl.Console/", StringComparison.Ordinal)
+            && PermissionBeyondReading()
+                .IsMatch(File.ReadAllText(Path.Combine(SourceTree.Root, path)))
         );
 
     [GeneratedRegex(@"\bPermission\.(Predict|Train|Operate|Administer|RunCode)\b")]

@@ -27,14 +27,12 @@ public sealed class PlatformTests
             .ToList();
 
         Assert.NotEmpty(imports);
-        Assert.All(
-            imports,
-            method =>
-                Assert.True(
-                    method.IsDefined(typeof(OSPlatformAttribute))
-                        || method.DeclaringType!.IsDefined(typeof(OSPlatformAttribute)),
-                    $"{method.DeclaringType}.{method.Name} needs [SupportedOSPlatform] or [UnsupportedOSPlatform]."
-                )
+        Assert.All(imports, method =>
+            Assert.True(
+                method.IsDefined(typeof(OSPlatformAttribute))
+                    || method.DeclaringType!.IsDefined(typeof(OSPlatformAttribute)),
+                $"{method.DeclaringType}.{method.Name} needs [SupportedOSPlatform] or [UnsupportedOSPlatform]."
+            )
         );
     }
 

@@ -17,13 +17,11 @@ public sealed partial class TaskBoundaryTests
             .ToList();
 
         Assert.NotEmpty(readers);
-        Assert.All(
-            readers,
-            path =>
-                Assert.True(
-                    path.Contains("/Forecasts/", StringComparison.Ordinal),
-                    $"{path} reads Horizon. Ask TaskRegistry.Of(signature) for the capability instead."
-                )
+        Assert.All(readers, path =>
+            Assert.True(
+                path.Contains("/Forecasts/", StringComparison.Ordinal),
+                $"{path} reads Horizon. Ask TaskRegistry.Of(signature) for the capability instead."
+            )
         );
     }
 

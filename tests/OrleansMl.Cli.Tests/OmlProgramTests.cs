@@ -85,10 +85,8 @@ public sealed class OmlProgramTests
     public async Task Cluster_errors_have_distinct_exit_codes(int status, string code, int exit)
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/runs/r1",
-            (context, _) => FakeGateway.Error(context, status, code, "what went wrong")
+        gateway.On("GET", "/api/v1/runs/r1", (context, _) =>
+            FakeGateway.Error(context, status, code, "what went wrong")
         );
 
         var text = await CliRun.Of(gateway, "run", "show", "r1");
@@ -135,19 +133,11 @@ public sealed class OmlProgramTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         using var interrupt = new CancellationTokenSource();
-        gateway.On(
-            "GET",
-            "/api/v1/status",
-            async (context, _) =>
-            {
-                await interrupt.CancelAsync();
-                await Task.Delay(
-                    Timeout.InfiniteTimeSpan,
-                    TimeProvider.System,
-                    context.RequestAborted
-                );
-            }
-        );
+        gateway.On("GET", "/api/v1/status", async (context, _) =>
+        {
+            await interrupt.CancelAsync();
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
+        });
 
         var run = await CliRun.Of(gateway, "", false, interrupt.Token, "status");
 
@@ -174,13 +164,11 @@ public sealed class OmlProgramTests
 
     [Fact]
     public void A_command_line_builds_only_the_command_that_it_names() =>
-        Assert.All(
-            OmlProgram.Build().Subcommands,
-            command =>
-                Assert.Equal(
-                    command.Name,
-                    Assert.Single(OmlProgram.BuildFor(command.Name).Subcommands).Name
-                )
+        Assert.All(OmlProgram.Build().Subcommands, command =>
+            Assert.Equal(
+                command.Name,
+                Assert.Single(OmlProgram.BuildFor(command.Name).Subcommands).Name
+            )
         );
 
     [Theory]

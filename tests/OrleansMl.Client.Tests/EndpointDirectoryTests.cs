@@ -213,10 +213,8 @@ public sealed class EndpointDirectoryTests
     [Fact]
     public async Task A_name_without_addresses_leaves_the_last_list()
     {
-        var source = new DnsEndpoints(
-            [new Uri("http://gateways.example:8080")],
-            (_, _) =>
-                Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound))
+        var source = new DnsEndpoints([new Uri("http://gateways.example:8080")], (_, _) =>
+            Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound))
         );
 
         Assert.Empty(await source.ListAsync([], Token));

@@ -32,17 +32,13 @@ public sealed class GatewayTransportTests
     public async Task A_busy_gateway_is_retried_after_its_Retry_After()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/models/fashion",
-            (context, count) =>
-            {
-                if (count > 1)
-                    return FakeGateway.Json(context, Fashion);
-                context.Response.Headers.RetryAfter = "17";
-                return FakeGateway.Error(context, 429, "overloaded", "the queue is full");
-            }
-        );
+        gateway.On("GET", "/api/v1/models/fashion", (context, count) =>
+        {
+            if (count > 1)
+                return FakeGateway.Json(context, Fashion);
+            context.Response.Headers.RetryAfter = "17";
+            return FakeGateway.Error(context, 429, "overloaded", "the queue is full");
+        });
         var clock = new ManualClock();
         var notices = new List<RetryNotice>();
         using var client = Client(clock, notices, gateway.Address);
@@ -60,15 +56,11 @@ public sealed class GatewayTransportTests
     public async Task A_wait_longer_than_the_call_timeout_fails_immediately()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/models/fashion",
-            (context, _) =>
-            {
-                context.Response.Headers.RetryAfter = "3600";
-                return FakeGateway.Error(context, 503, "unavailable", "moving house");
-            }
-        );
+        gateway.On("GET", "/api/v1/models/fashion", (context, _) =>
+        {
+            context.Response.Headers.RetryAfter = "3600";
+            return FakeGateway.Error(context, 503, "unavailable", "moving house");
+        });
         using var client = Client(new ManualClock(), [], gateway.Address);
 
         var error = await Assert.ThrowsAsync<OrleansMlException>(() =>
@@ -86,10 +78,8 @@ public sealed class GatewayTransportTests
     {
         await using var full = await FakeGateway.StartAsync();
         await using var roomy = await FakeGateway.StartAsync();
-        full.On(
-            "GET",
-            "/api/v1/models/fashion",
-            (context, _) => FakeGateway.Error(context, 507, "storage_full", "no room in /data")
+        full.On("GET", "/api/v1/models/fashion", (context, _) =>
+            FakeGateway.Error(context, 507, "storage_full", "no room in /data")
         );
         roomy.OnJson("GET", "/api/v1/models/fashion", Fashion);
         // The clock is frozen, so any backoff would hang.
@@ -140,19 +130,11 @@ public sealed class GatewayTransportTests
     {
         await using var hung = await FakeGateway.StartAsync();
         var arrived = new TaskCompletionSource();
-        hung.On(
-            "GET",
-            "/api/v1/models/fashion",
-            async (context, _) =>
-            {
-                arrived.SetResult();
-                await Task.Delay(
-                    Timeout.InfiniteTimeSpan,
-                    TimeProvider.System,
-                    context.RequestAborted
-                );
-            }
-        );
+        hung.On("GET", "/api/v1/models/fashion", async (context, _) =>
+        {
+            arrived.SetResult();
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
+        });
         await using var healthy = await FakeGateway.StartAsync();
         healthy.OnJson("GET", "/api/v1/models/fashion", Fashion);
         var clock = new ManualClock();
@@ -221,15 +203,11 @@ public sealed class GatewayTransportTests
     public async Task A_server_that_is_not_a_gateway_is_detected()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/status",
-            (context, _) =>
-            {
-                context.Response.StatusCode = 403;
-                return context.Response.WriteAsync("<html>go away</html>", Token);
-            }
-        );
+        gateway.On("GET", "/api/v1/status", (context, _) =>
+        {
+            context.Response.StatusCode = 403;
+            return context.Response.WriteAsync("<html>go away</html>", Token);
+        });
         using var client = Client(new ManualClock(), [], gateway.Address);
 
         var error = await Assert.ThrowsAsync<OrleansMlException>(() => client.StatusAsync(Token));
@@ -242,13 +220,10 @@ public sealed class GatewayTransportTests
     public async Task A_delete_whose_response_was_lost_succeeds()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "DELETE",
-            "/api/v1/datasets/fashion",
-            (context, count) =>
-                count > 1
-                    ? FakeGateway.Error(context, 404, "not_found", "no dataset 'fashion'")
-                    : AbortAsync(context)
+        gateway.On("DELETE", "/api/v1/datasets/fashion", (context, count) =>
+            count > 1
+                ? FakeGateway.Error(context, 404, "not_found", "no dataset 'fashion'")
+                : AbortAsync(context)
         );
         var clock = new ManualClock();
         using var client = Client(clock, [], gateway.Address);
@@ -268,10 +243,8 @@ public sealed class GatewayTransportTests
     public async Task A_delete_of_an_unknown_resource_does_not_succeed_because_an_endpoint_was_dead()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "DELETE",
-            "/api/v1/datasets/fashon",
-            (context, _) => FakeGateway.Error(context, 404, "not_found", "no dataset 'fashon'")
+        gateway.On("DELETE", "/api/v1/datasets/fashon", (context, _) =>
+            FakeGateway.Error(context, 404, "not_found", "no dataset 'fashon'")
         );
         using var client = Client(new ManualClock(), [], ClosedPort(), gateway.Address);
 
@@ -288,10 +261,8 @@ public sealed class GatewayTransportTests
         await using var lost = await FakeGateway.StartAsync();
         await using var gateway = await FakeGateway.StartAsync();
         lost.On("DELETE", "/api/v1/keys/none", (context, _) => AbortAsync(context));
-        gateway.On(
-            "DELETE",
-            "/api/v1/keys/none",
-            (context, _) => FakeGateway.Error(context, 404, "not_found", "no key 'none'")
+        gateway.On("DELETE", "/api/v1/keys/none", (context, _) =>
+            FakeGateway.Error(context, 404, "not_found", "no key 'none'")
         );
         using var client = Client(new ManualClock(), [], lost.Address, gateway.Address);
 
@@ -309,13 +280,10 @@ public sealed class GatewayTransportTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         await using var other = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            NackPath,
-            (context, _) =>
-                status is { } given
-                    ? FakeGateway.Error(context, given, "unavailable", "moving house")
-                    : AbortAsync(context)
+        gateway.On("POST", NackPath, (context, _) =>
+            status is { } given
+                ? FakeGateway.Error(context, given, "unavailable", "moving house")
+                : AbortAsync(context)
         );
         using var client = Client(new ManualClock(), [], gateway.Address, other.Address);
 
@@ -368,19 +336,11 @@ public sealed class GatewayTransportTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         using var cancelled = new CancellationTokenSource();
-        gateway.On(
-            "GET",
-            "/api/v1/status",
-            async (context, _) =>
-            {
-                await cancelled.CancelAsync();
-                await Task.Delay(
-                    Timeout.InfiniteTimeSpan,
-                    TimeProvider.System,
-                    context.RequestAborted
-                );
-            }
-        );
+        gateway.On("GET", "/api/v1/status", async (context, _) =>
+        {
+            await cancelled.CancelAsync();
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
+        });
         using var client = Client(new ManualClock(), [], gateway.Address);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>

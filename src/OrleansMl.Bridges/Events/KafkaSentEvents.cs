@@ -61,8 +61,7 @@ internal sealed partial class KafkaSentEvents(
         while (ends.Count > 0 && time.GetElapsedTime(started) < MaxDuration)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var record =
-                consumer.Consume(KafkaLink.RequestTimeout)
+            var record = consumer.Consume(KafkaLink.RequestTimeout)
                 ?? throw new UnavailableException(
                     $"Kafka stopped responding while '{route.KafkaTopic}' was searched for previously published events."
                 );

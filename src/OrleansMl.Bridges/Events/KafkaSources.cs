@@ -55,11 +55,12 @@ internal sealed partial class KafkaSources(
             var offset = other.Partitions[0].Position;
 
             // Without evidence, only gaining or losing an ID is known to be no recreation.
-            var isSameLog =
-                await HasSameMessageAsync(source, partition, offset - 1, cancellationToken)
-                ?? (
-                    position == 0 && other == ahead[0] && (HasNoId(source) || HasNoId(lease.Group))
-                );
+            var isSameLog = await HasSameMessageAsync(
+                source,
+                partition,
+                offset - 1,
+                cancellationToken
+            ) ?? (position == 0 && other == ahead[0] && (HasNoId(source) || HasNoId(lease.Group)));
             if (!isSameLog)
                 continue;
 
@@ -149,8 +150,7 @@ internal sealed partial class KafkaSources(
             return (offset < stored.High.Value, null);
 
         consumer.Assign(new TopicPartitionOffset(partition, offset));
-        var record =
-            consumer.Consume(KafkaLink.RequestTimeout)
+        var record = consumer.Consume(KafkaLink.RequestTimeout)
             ?? throw new UnavailableException(
                 Invariant(
                     $"Kafka did not return offset {offset} of partition {partition.Partition.Value} of '{route.KafkaTopic}'."

@@ -152,8 +152,7 @@ internal sealed partial class NatsReceiver(
     private EventMessage Message(INatsJSMsg<byte[]> message, long made)
     {
         var data = message.Data ?? [];
-        var id =
-            ForwardedId(message)
+        var id = ForwardedId(message)
             ?? Header(message, NatsForwarder.IdHeader)
             ?? Invariant($"{message.Metadata!.Value.Stream}:{made}:{Sequence(message)}");
         return new EventMessage

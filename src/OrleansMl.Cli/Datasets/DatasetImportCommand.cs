@@ -136,41 +136,34 @@ internal static class DatasetImportCommand
             return ExitCodes.Done;
         }
         var manifest = source is not null
-            ? await ImportDisplay.CountRowsAsync(
-                session,
-                progress =>
-                    session.Client.Datasets.ImportSourceAsync(
-                        name,
-                        source,
-                        options,
-                        progress,
-                        session.Stopping
-                    )
+            ? await ImportDisplay.CountRowsAsync(session, progress =>
+                session.Client.Datasets.ImportSourceAsync(
+                    name,
+                    source,
+                    options,
+                    progress,
+                    session.Stopping
+                )
             )
-            : await ImportDisplay.RunAsync(
-                session,
-                progress =>
-                    session.Client.Datasets.ImportAsync(
-                        name,
-                        files,
-                        options,
-                        progress,
-                        session.Stopping
-                    )
+            : await ImportDisplay.RunAsync(session, progress =>
+                session.Client.Datasets.ImportAsync(
+                    name,
+                    files,
+                    options,
+                    progress,
+                    session.Stopping
+                )
             );
-        session.Result(
-            manifest,
-            () =>
-            {
-                session.Line(
-                    manifest.Policy is not null
-                        ? $"{manifest.Id}: private, {Plurals.Count(manifest.Schema.Count, "column")}"
-                        : $"{manifest.Id}: {Plurals.Count(manifest.Rows, "row")} ({string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))}), {Plurals.Count(manifest.Schema.Count, "column")}, {ByteSize.Format(manifest.Bytes)}"
-                );
-                foreach (var decision in manifest.Reading)
-                    session.Line(decision);
-            }
-        );
+        session.Result(manifest, () =>
+        {
+            session.Line(
+                manifest.Policy is not null
+                    ? $"{manifest.Id}: private, {Plurals.Count(manifest.Schema.Count, "column")}"
+                    : $"{manifest.Id}: {Plurals.Count(manifest.Rows, "row")} ({string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))}), {Plurals.Count(manifest.Schema.Count, "column")}, {ByteSize.Format(manifest.Bytes)}"
+            );
+            foreach (var decision in manifest.Reading)
+                session.Line(decision);
+        });
         EffectText.Show(session, manifest.Effects);
         return ReportBlocked(session, manifest);
     }

@@ -122,8 +122,7 @@ internal static class DatasetPrivacyCommand
     {
         policy ??= new PrivacyPolicy
         {
-            Epsilon =
-                changes.Epsilon
+            Epsilon = changes.Epsilon
                 ?? throw new InvalidInputException(
                     "The dataset has no privacy budget yet; add --epsilon."
                 ),

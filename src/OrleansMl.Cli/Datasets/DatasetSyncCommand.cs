@@ -34,17 +34,14 @@ internal static class DatasetSyncCommand
             var dataset = session.Get(name);
             var request = new DatasetSyncRequest
             {
-                Source = await source.ReadAsync(
-                    session,
-                    () => FindLastSourceAsync(session, dataset)
+                Source = await source.ReadAsync(session, () =>
+                    FindLastSourceAsync(session, dataset)
                 ),
                 Options = options(session),
                 Full = session.Get(full),
             };
-            var result = await ImportDisplay.CountRowsAsync(
-                session,
-                progress =>
-                    session.Client.Datasets.SyncAsync(dataset, request, progress, session.Stopping)
+            var result = await ImportDisplay.CountRowsAsync(session, progress =>
+                session.Client.Datasets.SyncAsync(dataset, request, progress, session.Stopping)
             );
 
             session.Result(result, () => Show(session, result));

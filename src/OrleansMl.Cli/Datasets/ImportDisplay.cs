@@ -39,14 +39,12 @@ internal static class ImportDisplay
         session.Live
             ? session
                 .Console.Status()
-                .StartAsync(
-                    "reading",
-                    status =>
-                        import(
-                            new Progress<DatasetImportProgress>(read =>
-                                status.Status = $"read {TextFormat.Count(read.Rows)} rows"
-                            )
+                .StartAsync("reading", status =>
+                    import(
+                        new Progress<DatasetImportProgress>(read =>
+                            status.Status = $"read {TextFormat.Count(read.Rows)} rows"
                         )
+                    )
                 )
             : import(Lines.For(session));
 

@@ -130,8 +130,7 @@ internal static class ValidationCommands
         return command.Runs(async session =>
         {
             var reference = DatasetReference.Parse(session.Get(dataset));
-            var version =
-                reference.Version
+            var version = reference.Version
                 ?? throw new InvalidInputException(
                     $"'{reference.Name}' does not specify a version. Use {reference.Name}@VERSION."
                 );

@@ -23,17 +23,14 @@ internal static class EffectText
     }
 
     public static void ShowDryRun(CliSession session, ChangePreview preview) =>
-        session.Result(
-            preview,
-            () =>
-            {
-                foreach (var line in preview.Notes.Concat(preview.Effects.Select(Describe)))
-                    session.Line(line);
-                session.Line(
-                    $"dry run: nothing was changed{(preview.Effects.Count == 0 ? ", and no dependent would be affected" : "")}"
-                );
-            }
-        );
+        session.Result(preview, () =>
+        {
+            foreach (var line in preview.Notes.Concat(preview.Effects.Select(Describe)))
+                session.Line(line);
+            session.Line(
+                $"dry run: nothing was changed{(preview.Effects.Count == 0 ? ", and no dependent would be affected" : "")}"
+            );
+        });
 
     /// <summary>Prints the effects of a version that a run or task has registered.</summary>
     public static async Task ShowAsync(CliSession session, ModelVersionId? registered)

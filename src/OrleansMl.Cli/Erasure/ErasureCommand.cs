@@ -128,9 +128,8 @@ internal static class ErasureCommand
             )
                 receipts.Add(await EraseAsync(session, options(session) with { Record = record }));
 
-            session.Result(
-                receipts,
-                () => receipts.ForEach(receipt => ErasureText.Show(session, receipt))
+            session.Result(receipts, () =>
+                receipts.ForEach(receipt => ErasureText.Show(session, receipt))
             );
             return ExitCodeOf(receipts);
         });

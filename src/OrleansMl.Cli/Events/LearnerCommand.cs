@@ -51,8 +51,7 @@ internal static class LearnerCommand
                 YamlJson.Convert(await TextFiles.ReadAsync(session, session.Get(file))),
                 session.Get(file)
             );
-            var topic =
-                spec.Online?.Topic
+            var topic = spec.Online?.Topic
                 ?? throw new InvalidInputException(
                     "online.topic: expected the topic's name, got nothing."
                 );
@@ -204,9 +203,8 @@ internal static class LearnerCommand
         var topic = TopicCommand.Topic(command);
         var name = command.Argument<string>("NAME", "The learner's name.");
         command.Examples($"oml learner {verb} ratings personal{example}");
-        return (
-            command,
-            session => session.Client.Topics.Learner(session.Get(topic), session.Get(name))
+        return (command, session =>
+            session.Client.Topics.Learner(session.Get(topic), session.Get(name))
         );
     }
 }

@@ -34,9 +34,8 @@ internal static class LearnerText
                 learner.TopKeys.Concat(learner.WorstKeys.Reverse()).ToList(),
                 (learner.Spec.Online.PerKey, key => key.Key),
                 ("events", key => TextFormat.Count(key.Events)),
-                (
-                    learner.Anomalies is null ? "gain" : "anomalies",
-                    key => key.Gain is { } gain ? TextFormat.Number(gain) : $"{key.Anomalies}"
+                (learner.Anomalies is null ? "gain" : "anomalies", key =>
+                    key.Gain is { } gain ? TextFormat.Number(gain) : $"{key.Anomalies}"
                 )
             );
 
@@ -61,12 +60,8 @@ internal static class LearnerText
             ("time", each => TextFormat.Time(each.Time)),
             ("actual", each => TextFormat.Number(each.Actual)),
             ("predicted", each => TextFormat.Number(each.Predicted)),
-            (
-                key.Version is null ? "expected range" : "shared",
-                each =>
-                    each.Anomaly is { } score
-                        ? Describe(score)
-                        : TextFormat.Number(each.Shared!.Value)
+            (key.Version is null ? "expected range" : "shared", each =>
+                each.Anomaly is { } score ? Describe(score) : TextFormat.Number(each.Shared!.Value)
             )
         );
     }
@@ -85,9 +80,8 @@ internal static class LearnerText
                 .OrderByDescending(part => Math.Abs(part.Value))
                 .ToList(),
             ("term", part => part.Key),
-            (
-                prediction.Label is null ? "contribution" : "log-odds",
-                part => TextFormat.Number(part.Value)
+            (prediction.Label is null ? "contribution" : "log-odds", part =>
+                TextFormat.Number(part.Value)
             )
         );
         Warn(session, prediction.Warnings ?? []);

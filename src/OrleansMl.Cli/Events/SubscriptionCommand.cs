@@ -14,16 +14,12 @@ internal static class SubscriptionCommand
         {
             Create(),
             List(),
-            Verb(
-                "show",
-                "Show a subscription's status.",
-                (client, stopping) => client.GetAsync(stopping)
+            Verb("show", "Show a subscription's status.", (client, stopping) =>
+                client.GetAsync(stopping)
             ),
             Pause(),
-            Verb(
-                "resume",
-                "Resume a paused subscription.",
-                (client, stopping) => client.ResumeAsync(stopping)
+            Verb("resume", "Resume a paused subscription.", (client, stopping) =>
+                client.ResumeAsync(stopping)
             ),
             Seek(),
             Delete(),
@@ -161,9 +157,8 @@ internal static class SubscriptionCommand
         var topic = TopicCommand.Topic(command);
         var name = command.Argument<string>("NAME", "The subscription's name.");
         command.Examples($"oml subscription {verb} clicks score{example}");
-        return (
-            command,
-            session => session.Client.Topics.Subscription(session.Get(topic), session.Get(name))
+        return (command, session =>
+            session.Client.Topics.Subscription(session.Get(topic), session.Get(name))
         );
     }
 }

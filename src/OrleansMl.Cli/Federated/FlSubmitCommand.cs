@@ -36,21 +36,18 @@ internal static class FlSubmitCommand
                     eachChange: false,
                     session.Stopping
                 );
-            session.Result(
-                job,
-                () =>
-                {
-                    session.Line(
-                        FlCommand.Status(job)
-                            + (
-                                job.Spec.Stop.Rounds == 0
-                                    ? ""
-                                    : $", for model {job.Spec.Model.RegisterAs}"
-                            )
-                    );
-                    session.Line($"watch it with: oml federated-job watch {job.Spec.Name}");
-                }
-            );
+            session.Result(job, () =>
+            {
+                session.Line(
+                    FlCommand.Status(job)
+                        + (
+                            job.Spec.Stop.Rounds == 0
+                                ? ""
+                                : $", for model {job.Spec.Model.RegisterAs}"
+                        )
+                );
+                session.Line($"watch it with: oml federated-job watch {job.Spec.Name}");
+            });
             return ExitCodes.Done;
         });
     }

@@ -159,14 +159,11 @@ internal static class FlowCommand
                 expected: null,
                 session.Stopping
             );
-            session.Result(
-                flow,
-                () =>
-                {
-                    session.Line(document);
-                    FlowText.Next(session, flow);
-                }
-            );
+            session.Result(flow, () =>
+            {
+                session.Line(document);
+                FlowText.Next(session, flow);
+            });
         });
     }
 

@@ -30,8 +30,7 @@ internal static class FlowFollower
             var flow = await client.Flows.GetAsync(name, session.Stopping);
             var run = firing.Job;
             // A waiting firing is not listed while another one is being submitted.
-            firing =
-                flow.Firings.FirstOrDefault(other => other.Job == run)
+            firing = flow.Firings.FirstOrDefault(other => other.Job == run)
                 ?? (
                     flow.Pending is null
                         ? throw new NotFoundException(

@@ -17,9 +17,8 @@ internal static class FlowText
                 flow.Firings.Take(MaxShown),
                 ("time", f => TextFormat.Time(f.Due)),
                 ("trigger", DescribeTrigger),
-                (
-                    "outcome",
-                    f => f.Count == 1 ? Word(f) : $"{Word(f)} ({TextFormat.Count(f.Count)})"
+                ("outcome", f =>
+                    f.Count == 1 ? Word(f) : $"{Word(f)} ({TextFormat.Count(f.Count)})"
                 ),
                 ("run", f => f.Job ?? ""),
                 ("", f => f.Error ?? "")

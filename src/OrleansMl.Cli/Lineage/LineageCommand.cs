@@ -41,17 +41,14 @@ internal static class LineageCommand
                 forwards,
                 session.Stopping
             );
-            session.Result(
-                lineage,
-                () =>
-                {
-                    Show(session, lineage, lineage.Thing, forwards, "", []);
-                    if (lineage.More)
-                        session.Line(
-                            $"the lineage is truncated: only {lineage.Steps.Count} steps are shown"
-                        );
-                }
-            );
+            session.Result(lineage, () =>
+            {
+                Show(session, lineage, lineage.Thing, forwards, "", []);
+                if (lineage.More)
+                    session.Line(
+                        $"the lineage is truncated: only {lineage.Steps.Count} steps are shown"
+                    );
+            });
         });
     }
 

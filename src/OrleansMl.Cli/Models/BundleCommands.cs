@@ -59,8 +59,7 @@ internal static class BundleCommands
                 options.Endpoints = [new Uri(other, UriKind.RelativeOrAbsolute)];
                 options.ApiKey = null;
             }
-            options.ApiKey =
-                session.Get(key)
+            options.ApiKey = session.Get(key)
                 ?? session.Environment.Variable("OML_TO_API_KEY")
                 ?? options.ApiKey;
 

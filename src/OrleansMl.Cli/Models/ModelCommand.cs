@@ -155,16 +155,13 @@ internal static class ModelCommand
             json["engines"] = JsonSerializer.SerializeToNode(engines, ResponseJson.Options);
         if (placed is [{ Placements: { } placements }])
             json["placements"] = JsonSerializer.SerializeToNode(placements, ResponseJson.Options);
-        session.Result(
-            json,
-            () =>
-            {
-                ModelText.Show(session, version);
-                if (trainability is not null)
-                    ModelText.Show(session, trainability);
-                PlacementText.Show(session, placed);
-            }
-        );
+        session.Result(json, () =>
+        {
+            ModelText.Show(session, version);
+            if (trainability is not null)
+                ModelText.Show(session, trainability);
+            PlacementText.Show(session, placed);
+        });
     }
 
     /// <summary>Prints the warnings of the version that serves and of the newest version.</summary>

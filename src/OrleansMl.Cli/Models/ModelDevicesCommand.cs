@@ -150,8 +150,7 @@ internal static class ModelDevicesCommand
 
         using var timer = new PeriodicTimer(PollInterval, session.ClientOptions().TimeProvider);
         while (publication.IsPackaging && await timer.WaitForNextTickAsync(session.Stopping))
-            publication =
-                await FindAsync(session, model, publication.Alias)
+            publication = await FindAsync(session, model, publication.Alias)
                 ?? throw new InvalidInputException(
                     $"The alias '{model}@{publication.Alias}' was removed."
                 );

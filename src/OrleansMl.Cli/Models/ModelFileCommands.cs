@@ -165,9 +165,8 @@ internal static class ModelFileCommands
     // The shell sorts the expansion of 'folder/*', so the model may not come first.
     private static (string Model, string[] Weights) ModelFirst(string[] files)
     {
-        var models = Array.FindAll(
-            files,
-            file => file.EndsWith(".onnx", StringComparison.OrdinalIgnoreCase)
+        var models = Array.FindAll(files, file =>
+            file.EndsWith(".onnx", StringComparison.OrdinalIgnoreCase)
         );
         var model = models is [var only] ? only : files[0];
         return (model, [.. files.Where(file => file != model)]);

@@ -40,19 +40,13 @@ internal static class ModelReviewCommands
     }
 
     public static Command Propose() =>
-        Build(
-            "propose",
-            "Propose a version for production.",
-            (session, name, reference, reason) =>
-                session.Client.Models.ProposeAsync(name, reference, reason, session.Stopping)
+        Build("propose", "Propose a version for production.", (session, name, reference, reason) =>
+            session.Client.Models.ProposeAsync(name, reference, reason, session.Stopping)
         );
 
     public static Command Decline() =>
-        Build(
-            "decline",
-            "Decline a proposed version.",
-            (session, name, reference, reason) =>
-                session.Client.Models.DeclineAsync(name, reference, reason, session.Stopping)
+        Build("decline", "Decline a proposed version.", (session, name, reference, reason) =>
+            session.Client.Models.DeclineAsync(name, reference, reason, session.Stopping)
         );
 
     public static Command Approve()

@@ -115,9 +115,8 @@ internal static class ModelText
         session.Table(
             trainability.Groups,
             ("group", group => group.Name),
-            (
-                "parameters",
-                group => group.Parameters is { } count ? $"{count:N0}" : "depends on the target"
+            ("parameters", group =>
+                group.Parameters is { } count ? $"{count:N0}" : "depends on the target"
             ),
             ("frozen", Frozen)
         );

@@ -124,22 +124,10 @@ internal static class ModelWatchCommands
 
     private static void Quality(CliSession session, WatchSnapshot watch)
     {
-        session.Table(
-            watch.Quality,
-            (
-                "quality for",
-                q =>
-                    q.Version is { } version
-                        ? $"{watch.Model}@{version}{(q.Aliases.Count == 0 ? "" : $" ({string.Join(", ", q.Aliases)})")}"
-                    : q.Reference is { Length: > 0 } named ? $"requested as {named}"
-                    : "requested by model name only"
-            ),
-            ("outcomes", q => $"{q.Total.Outcomes}"),
-            (
-                "metrics (95% confidence intervals)",
-                q => string.Join(", ", QualityText.Summarize(q.Total))
-            )
-        );
+        session.Table(watch.Quality, ("quality for", q => q.Version is { } version
+                    ? $"{watch.Model}@{version}{(q.Aliases.Count == 0 ? "" : $" ({string.Join(", ", q.Aliases)})")}"
+                : q.Reference is { Length: > 0 } named ? $"requested as {named}"
+                : "requested by model name only"), ("outcomes", q => $"{q.Total.Outcomes}"), ("metrics (95% confidence intervals)", q => string.Join(", ", QualityText.Summarize(q.Total))));
         foreach (var quality in watch.Quality.Where(q => q.Version is not null))
         {
             if (QualityText.DescribeOutcomes(quality) is { } outcomes)

@@ -90,12 +90,10 @@ internal static class RepositoryCommands
             ("failed", s => TextFormat.Count(s.Fail.Count)),
             ("rows", s => TextFormat.Count(s.InferenceCount)),
             ("batches", s => TextFormat.Count(s.ExecutionCount)),
-            (
-                "rows/batch",
-                s =>
-                    s.ExecutionCount == 0
-                        ? ""
-                        : TextFormat.Number((double)s.InferenceCount / s.ExecutionCount)
+            ("rows/batch", s =>
+                s.ExecutionCount == 0
+                    ? ""
+                    : TextFormat.Number((double)s.InferenceCount / s.ExecutionCount)
             ),
             ("queue", s => Mean(s.Queue)),
             ("model", s => Mean(s.ComputeInfer)),

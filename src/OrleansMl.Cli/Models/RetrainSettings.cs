@@ -43,13 +43,9 @@ internal sealed class RetrainSettings(Command command)
         current with
         {
             Key = Choose(session.Get(_key), current.Key),
-            Keep =
-                session
-                    .Get(_keep)
-                    ?.Split(
-                        ',',
-                        StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries
-                    )
+            Keep = session
+                .Get(_keep)
+                ?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
                 ?? current.Keep,
             WaitSeconds = session.Get(_wait) switch
             {

@@ -30,9 +30,8 @@ internal static class TrafficText
             ("errors", a => TextFormat.Count(a.Errors)),
             ("mean latency", a => Milliseconds(a.MeanSeconds)),
             ("p95", a => Milliseconds(a.P95Seconds)),
-            (
-                "outcomes",
-                a => TextFormat.Count(a.Outcomes > 0 ? a.Outcomes : a.GroundTruthOutcomes ?? 0)
+            ("outcomes", a =>
+                TextFormat.Count(a.Outcomes > 0 ? a.Outcomes : a.GroundTruthOutcomes ?? 0)
             ),
             ("mean outcome", a => Number(a.MeanOutcome)),
             ("P(best)", a => Number(a.BestProbability))

@@ -12,8 +12,8 @@ internal static class GpuDoctorReport
         IEnumerable<NodeCheck> checks
     )
     {
-        var home =
-            session.Environment.Variable("HOME") ?? session.Environment.Variable("USERPROFILE");
+        var home = session.Environment.Variable("HOME")
+            ?? session.Environment.Variable("USERPROFILE");
         string[] lines =
         [
             "# oml doctor --gpu",

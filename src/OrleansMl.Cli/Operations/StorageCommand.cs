@@ -40,16 +40,13 @@ internal static class StorageCommand
                 session.Get(limit),
                 session.Stopping
             );
-            session.Result(
-                usage,
-                () =>
-                {
-                    foreach (var each in usage.Projects)
-                        Show(session, each);
-                    if (usage.Cluster is { } cluster)
-                        Show(session, cluster);
-                }
-            );
+            session.Result(usage, () =>
+            {
+                foreach (var each in usage.Projects)
+                    Show(session, each);
+                if (usage.Cluster is { } cluster)
+                    Show(session, cluster);
+            });
         });
     }
 
@@ -63,19 +60,16 @@ internal static class StorageCommand
         return command.Runs(async session =>
         {
             var result = await session.Client.Storage.CollectGarbageAsync(session.Stopping);
-            session.Result(
-                result,
-                () =>
-                {
+            session.Result(result, () =>
+            {
+                session.Line(
+                    $"files deleted: {result.DeletedFiles:N0} ({Size(result.DeletedBytes)})"
+                );
+                if (result.KeptFiles > 0)
                     session.Line(
-                        $"files deleted: {result.DeletedFiles:N0} ({Size(result.DeletedBytes)})"
+                        $"files kept for running work and uploads: {result.KeptFiles:N0} ({Size(result.KeptBytes)})"
                     );
-                    if (result.KeptFiles > 0)
-                        session.Line(
-                            $"files kept for running work and uploads: {result.KeptFiles:N0} ({Size(result.KeptBytes)})"
-                        );
-                }
-            );
+            });
         });
     }
 
@@ -89,17 +83,14 @@ internal static class StorageCommand
         return command.Runs(async session =>
         {
             var result = await session.Client.Storage.CompactAsync(session.Stopping);
-            session.Result(
-                result,
-                () =>
-                {
-                    session.Line(
-                        $"compacted the database from {Size(result.BytesBefore)} to {Size(result.BytesAfter)}"
-                    );
-                    foreach (var note in result.Notes)
-                        session.Line($"note: {note}");
-                }
-            );
+            session.Result(result, () =>
+            {
+                session.Line(
+                    $"compacted the database from {Size(result.BytesBefore)} to {Size(result.BytesAfter)}"
+                );
+                foreach (var note in result.Notes)
+                    session.Line($"note: {note}");
+            });
         });
     }
 

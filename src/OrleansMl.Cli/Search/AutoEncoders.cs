@@ -56,20 +56,14 @@ internal sealed class AutoEncoders(CliSession session)
     )
     {
         var projects = await ReadAsync(session.Client.Projects.ListAsync(session.Stopping)) ?? [];
-        var models =
-            await ReadAsync(
-                session
-                    .Client.Models.ListAsync(cancellationToken: session.Stopping)
-                    .ToListAsync(session.Stopping)
-                    .AsTask()
-            ) ?? [];
-        return await EncoderChooser.ChooseAsync(
-            kinds,
-            models.Where(IsUsable),
-            (name, number) =>
-                ReadAsync(
-                    session.Client.Models.GetVersionAsync(name, $"{number}", session.Stopping)
-                )
+        var models = await ReadAsync(
+            session
+                .Client.Models.ListAsync(cancellationToken: session.Stopping)
+                .ToListAsync(session.Stopping)
+                .AsTask()
+        ) ?? [];
+        return await EncoderChooser.ChooseAsync(kinds, models.Where(IsUsable), (name, number) =>
+            ReadAsync(session.Client.Models.GetVersionAsync(name, $"{number}", session.Stopping))
         );
 
         // A model of a project that the caller cannot see is listed only if it is shared.

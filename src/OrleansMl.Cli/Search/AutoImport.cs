@@ -119,16 +119,14 @@ internal sealed class AutoImport(
         };
         try
         {
-            return await ImportDisplay.RunAsync(
-                session,
-                progress =>
-                    session.Client.Datasets.ImportAsync(
-                        dataset,
-                        [file],
-                        options,
-                        progress,
-                        session.Stopping
-                    )
+            return await ImportDisplay.RunAsync(session, progress =>
+                session.Client.Datasets.ImportAsync(
+                    dataset,
+                    [file],
+                    options,
+                    progress,
+                    session.Stopping
+                )
             );
         }
         catch (OrleansMlException error)

@@ -53,15 +53,11 @@ internal static class SearchCommand
                         $"{work.Id} has stopped; resume it with: oml search resume {work.Id}"
                     )
             ),
-            One.Runs(
-                "resume",
-                "Resume a stopped search and watch it.",
-                async (session, id) =>
-                {
-                    await session.Client.Work.ResumeAsync(id, session.Stopping);
-                    return await WatchAsync(session, id);
-                }
-            ),
+            One.Runs("resume", "Resume a stopped search and watch it.", async (session, id) =>
+            {
+                await session.Client.Work.ResumeAsync(id, session.Stopping);
+                return await WatchAsync(session, id);
+            }),
             Best(),
             RemoveCommand.For(
                 DeletionKinds.Task,

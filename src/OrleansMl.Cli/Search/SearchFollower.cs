@@ -30,9 +30,8 @@ internal static class SearchFollower
         return session.Live
             ? await session
                 .Console.Status()
-                .StartAsync(
-                    "search",
-                    status => ReportAsync(line => status.Status(Markup.Escape(line)))
+                .StartAsync("search", status =>
+                    ReportAsync(line => status.Status(Markup.Escape(line)))
                 )
             : await ReportAsync(session.Json ? _ => { } : session.Line);
 

@@ -50,16 +50,12 @@ internal static class SearchText
 
         var rows = new List<IReadOnlyList<string>>();
         if (state.Version is { } version)
-            Add(
-                $"{version}",
-                DescribeModel(state),
-                metric => EvaluationText.Score(state.Scores, state.ConfidenceIntervals, metric)
+            Add($"{version}", DescribeModel(state), metric =>
+                EvaluationText.Score(state.Scores, state.ConfidenceIntervals, metric)
             );
         if (state.Test is { } test)
-            Add(
-                "",
-                $"on {TextFormat.Count(test.Examples)} test rows",
-                metric => EvaluationText.Score(test.Metrics, test.ConfidenceIntervals, metric)
+            Add("", $"on {TextFormat.Count(test.Examples)} test rows", metric =>
+                EvaluationText.Score(test.Metrics, test.ConfidenceIntervals, metric)
             );
         foreach (var trial in board.Ranked.Take(MaxShown))
             Add(
@@ -70,10 +66,8 @@ internal static class SearchText
                 board.RemarkOn(trial)
             );
         if (board.Ranked is [var first, ..])
-            Add(
-                "-",
-                "constant baseline",
-                metric => EvaluationText.Score(first.Baseline, null, metric)
+            Add("-", "constant baseline", metric =>
+                EvaluationText.Score(first.Baseline, null, metric)
             );
         session.Table(["trial", "model", .. board.Metrics, "duration", "notes"], rows);
 

@@ -55,19 +55,17 @@ internal static class AuditCommand
                 session.GetTime(to, DateTimeStyles.AssumeLocal),
                 session.Stopping
             );
-            session.Result(
-                page,
-                () =>
-                    session.Table(
-                        page.Items,
-                        ("id", record => $"{record.Id}"),
-                        ("time", record => TextFormat.Time(record.At)),
-                        ("actor", record => record.Actor),
-                        ("action", record => record.Action),
-                        ("subject", record => record.Subject),
-                        ("outcome", record => record.Outcome.ToString().ToLowerInvariant()),
-                        ("detail", record => record.Detail)
-                    )
+            session.Result(page, () =>
+                session.Table(
+                    page.Items,
+                    ("id", record => $"{record.Id}"),
+                    ("time", record => TextFormat.Time(record.At)),
+                    ("actor", record => record.Actor),
+                    ("action", record => record.Action),
+                    ("subject", record => record.Subject),
+                    ("outcome", record => record.Outcome.ToString().ToLowerInvariant()),
+                    ("detail", record => record.Detail)
+                )
             );
 
             if (page.Items.Count == 0 && session.Get(subject) is { } name && !name.Contains('/'))

@@ -162,14 +162,11 @@ internal static class KeyCommand
         return command.Runs(async session =>
         {
             var response = await session.Client.Keys.RevokeAsync(session.Get(id), session.Stopping);
-            session.Result(
-                response,
-                () =>
-                {
-                    session.Line($"key {response.Key.Id} ({response.Key.Name}) is revoked");
-                    ShowSilos(session, response);
-                }
-            );
+            session.Result(response, () =>
+            {
+                session.Line($"key {response.Key.Id} ({response.Key.Name}) is revoked");
+                ShowSilos(session, response);
+            });
         });
     }
 

@@ -72,16 +72,13 @@ internal static class KeyLimitCommands
                 session.Get(none) ? null : limits,
                 session.Stopping
             );
-            session.Result(
-                response,
-                () =>
-                {
-                    session.Line(
-                        $"key {response.Key.Id} ({response.Key.Name}): {(response.Key.Limits is { } limits ? Text(limits) : "the cluster's default")}"
-                    );
-                    KeyCommand.ShowSilos(session, response);
-                }
-            );
+            session.Result(response, () =>
+            {
+                session.Line(
+                    $"key {response.Key.Id} ({response.Key.Name}): {(response.Key.Limits is { } limits ? Text(limits) : "the cluster's default")}"
+                );
+                KeyCommand.ShowSilos(session, response);
+            });
         });
     }
 

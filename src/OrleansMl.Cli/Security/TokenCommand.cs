@@ -52,19 +52,14 @@ internal static class TokenCommand
                 },
                 session.Stopping
             );
-            session.Result(
-                response,
-                () =>
-                {
-                    var byProject = response.Projects?.Select(each =>
-                        $"; in {each.Key}: {each.Value}"
-                    );
-                    session.Line(response.Token);
-                    session.Note(
-                        $"token for {response.Subject}: permissions {response.Permissions}{string.Concat(byProject ?? [])}; models {string.Join(", ", response.Models)}; expires {TextFormat.Time(response.ExpiresAt)}"
-                    );
-                }
-            );
+            session.Result(response, () =>
+            {
+                var byProject = response.Projects?.Select(each => $"; in {each.Key}: {each.Value}");
+                session.Line(response.Token);
+                session.Note(
+                    $"token for {response.Subject}: permissions {response.Permissions}{string.Concat(byProject ?? [])}; models {string.Join(", ", response.Models)}; expires {TextFormat.Time(response.ExpiresAt)}"
+                );
+            });
         });
     }
 

@@ -32,14 +32,11 @@ internal static class BatchCommand
             );
             if (session.Get(follow))
                 return await FollowAsync(session, job.Id);
-            session.Result(
-                job,
-                () =>
-                {
-                    session.Line(JobText.Line(job));
-                    session.Line($"watch it with: oml job watch {job.Id}");
-                }
-            );
+            session.Result(job, () =>
+            {
+                session.Line(JobText.Line(job));
+                session.Line($"watch it with: oml job watch {job.Id}");
+            });
             return ExitCodes.Done;
         });
     }

@@ -225,8 +225,7 @@ internal sealed class EvaluationAccumulator(
                 if (_groundTruthValues.Label(example.Truth) is not { } label)
                     return false;
                 label = _allClasses.MatchClass(label);
-                var predicted =
-                    example.Label
+                var predicted = example.Label
                     ?? throw new InvalidInputException(
                         $"the model returned no label for the output '{output.Output.Name}', so the prediction cannot be compared with the ground truth."
                     );

@@ -53,15 +53,12 @@ internal static class PipelineCommand
                 session.Get(expected),
                 cancellationToken: session.Stopping
             );
-            session.Result(
-                saved,
-                () =>
-                {
-                    session.Line($"saved {saved.Id}");
-                    RunText.Notes(session, saved.Notes);
-                    EffectText.Show(session, saved.Effects);
-                }
-            );
+            session.Result(saved, () =>
+            {
+                session.Line($"saved {saved.Id}");
+                RunText.Notes(session, saved.Notes);
+                EffectText.Show(session, saved.Effects);
+            });
         });
     }
 
@@ -109,14 +106,11 @@ internal static class PipelineCommand
                 reference,
                 session.Stopping
             );
-            session.Result(
-                version,
-                () =>
-                {
-                    ModelText.Show(session, version);
-                    session.Line(version.Pipeline ?? "");
-                }
-            );
+            session.Result(version, () =>
+            {
+                ModelText.Show(session, version);
+                session.Line(version.Pipeline ?? "");
+            });
         });
     }
 

@@ -46,12 +46,11 @@ internal static class PredictedMasks
                 continue;
             }
 
-            var mask =
-                prediction
-                    .GetProperty("outputs")
-                    .EnumerateObject()
-                    .Select(output => FileOf($"{output.Value}"))
-                    .FirstOrDefault()
+            var mask = prediction
+                .GetProperty("outputs")
+                .EnumerateObject()
+                .Select(output => FileOf($"{output.Value}"))
+                .FirstOrDefault()
                 ?? throw new InvalidInputException(
                     $"--masks: model '{client.Name}' does not predict masks."
                 );

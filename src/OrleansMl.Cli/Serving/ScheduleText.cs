@@ -27,12 +27,10 @@ internal static class ScheduleText
             session.Table(
                 schedule.Firings.Take(MaxShown),
                 ("due", f => Local(f.Due, spec)),
-                (
-                    "outcome",
-                    f =>
-                        f.Count == 1
-                            ? Word($"{f.Outcome}")
-                            : $"{Word($"{f.Outcome}")} ({TextFormat.Count(f.Count)})"
+                ("outcome", f =>
+                    f.Count == 1
+                        ? Word($"{f.Outcome}")
+                        : $"{Word($"{f.Outcome}")} ({TextFormat.Count(f.Count)})"
                 ),
                 ("job", f => f.Job ?? ""),
                 ("", f => (f.IsManual ? "manual " : "") + f.Error)

@@ -56,10 +56,9 @@ internal sealed record ScoredOutput(
                 UsesServedLabel = true,
             };
 
-        var output =
-            signature.Outputs.FirstOrDefault(o =>
-                target is not null && (o.Column ?? o.Name) == target
-            )
+        var output = signature.Outputs.FirstOrDefault(o =>
+            target is not null && (o.Column ?? o.Name) == target
+        )
             // Quantiles share a column, and only their names tell them apart.
             ?? signature.Outputs.FirstOrDefault(o => o.Name == target && o.Column is not null)
             ?? signature.Outputs[0];

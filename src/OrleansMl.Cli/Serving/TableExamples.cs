@@ -39,12 +39,8 @@ internal sealed class TableExamples(
 
     /// <summary>Returns the rows of a local file.</summary>
     public static TableExamples OfFile(string path, TableOptions? options, string? target) =>
-        new(
-            new DirectoryInfo(path).Name,
-            "line",
-            target,
-            (model, cancellationToken) =>
-                model.PredictPathAsync(path, options, asLines: true, cancellationToken)
+        new(new DirectoryInfo(path).Name, "line", target, (model, cancellationToken) =>
+            model.PredictPathAsync(path, options, asLines: true, cancellationToken)
         );
 
     /// <summary>Returns the rows of one split of a dataset on the cluster.</summary>

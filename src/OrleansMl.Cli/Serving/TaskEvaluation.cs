@@ -22,16 +22,14 @@ internal sealed class TaskEvaluation(CliSession session, ModelVersionSnapshot ve
             Table = table,
             Splits = new() { Validation = 0, Test = 0 },
         };
-        var dataset = await ImportDisplay.RunAsync(
-            session,
-            progress =>
-                session.Client.Datasets.ImportAsync(
-                    $"{version.Id.Name}-evaluation",
-                    [path],
-                    options,
-                    progress,
-                    session.Stopping
-                )
+        var dataset = await ImportDisplay.RunAsync(session, progress =>
+            session.Client.Datasets.ImportAsync(
+                $"{version.Id.Name}-evaluation",
+                [path],
+                options,
+                progress,
+                session.Stopping
+            )
         );
         session.Note($"imported the rows as the dataset {dataset.Id}");
         return $"{dataset.Id}";
@@ -60,11 +58,10 @@ internal sealed class TaskEvaluation(CliSession session, ModelVersionSnapshot ve
         var score = result.Slices[0];
         var metrics = ComparedMetrics.FromWire(score.Metrics);
         var baseline = ComparedMetrics.FromWire(score.Baseline);
-        var intervals =
-            score.Margins?.ToDictionary(
-                margin => margin.Key,
-                margin => ToInterval(margin.Key, metrics[margin.Key], margin.Value)
-            )
+        var intervals = score.Margins?.ToDictionary(
+            margin => margin.Key,
+            margin => ToInterval(margin.Key, metrics[margin.Key], margin.Value)
+        )
             ?? [];
         var method =
             intervals.Count > 0

@@ -32,10 +32,8 @@ internal static class EvaluationText
         ];
         if (evaluations.LastOrDefault(e => e.Baseline.Count > 0) is { } last)
             columns.Add(
-                (
-                    $"baseline ({last.Split})",
-                    last.Examples,
-                    metric => Score(last.Baseline, null, metric)
+                ($"baseline ({last.Split})", last.Examples, metric =>
+                    Score(last.Baseline, null, metric)
                 )
             );
 
@@ -65,9 +63,8 @@ internal static class EvaluationText
         session.Table(
             TextFormat.OrderMetrics(search.ConfidenceIntervals.Keys).Take(MaxMetrics),
             ("metric", metric => metric),
-            (
-                $"{search.Version}",
-                metric => Score(search.Scores, search.ConfidenceIntervals, metric)
+            ($"{search.Version}", metric =>
+                Score(search.Scores, search.ConfidenceIntervals, metric)
             ),
             ("baseline", metric => Score(search.Baseline, null, metric))
         );

@@ -145,9 +145,8 @@ internal static class TrainCommand
             targets,
             session.Stopping
         );
-        session.Result(
-            new { configuration = written },
-            () => session.Environment.Out.Write(written)
+        session.Result(new { configuration = written }, () =>
+            session.Environment.Out.Write(written)
         );
         return ExitCodes.Done;
     }

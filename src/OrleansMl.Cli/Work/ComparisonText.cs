@@ -43,12 +43,10 @@ internal sealed class ComparisonText : IResultText<ModelComparison>, IResultText
             ("rows", s => TextFormat.Count(s.Rows)),
             ($"{result.Model}", s => First(s.Metrics)),
             ($"{result.Against}", s => First(s.Against)),
-            (
-                "loss reduction",
-                s =>
-                    s.Noise is null
-                        ? ""
-                        : $"{s.Gain:G3} ± {s.Noise:G3}{(s.IsBetter ? ": better" : s.IsWorse ? ": worse" : "")}{(s.Loss is null ? "" : $" ({s.Loss})")}"
+            ("loss reduction", s =>
+                s.Noise is null
+                    ? ""
+                    : $"{s.Gain:G3} ± {s.Noise:G3}{(s.IsBetter ? ": better" : s.IsWorse ? ": worse" : "")}{(s.Loss is null ? "" : $" ({s.Loss})")}"
             )
         );
         foreach (var whole in result.Slices.DistinctBy(slice => slice.Output))

@@ -47,12 +47,10 @@ internal sealed class LabelingText : IResultText<LabelingResult>, IResultText<La
                 ("coverage", each => Percent(each.Coverage)),
                 ("overlaps", each => Percent(each.Overlaps)),
                 ("conflicts", each => Percent(each.Conflicts)),
-                (
-                    "correct",
-                    each =>
-                        each.Accuracy is null
-                            ? ""
-                            : $"{TextFormat.Count(each.Correct)} of {TextFormat.Count(each.Correct + each.Incorrect)}"
+                ("correct", each =>
+                    each.Accuracy is null
+                        ? ""
+                        : $"{TextFormat.Count(each.Correct)} of {TextFormat.Count(each.Correct + each.Incorrect)}"
                 ),
                 ("accuracy (95% interval)", Accuracy)
             );

@@ -16,11 +16,8 @@ internal sealed class QuantizationText : IResultText<QuantizationResult>
         session.Line($"{result.Model} is the INT8 version of {result.Original}");
         List<(string Name, string Before, string After, string Change)> rows =
         [
-            Ratio(
-                "size",
-                result.OriginalBytes,
-                result.Bytes,
-                bytes => ByteSize.Format((long)bytes)
+            Ratio("size", result.OriginalBytes, result.Bytes, bytes =>
+                ByteSize.Format((long)bytes)
             ),
             Ratio(
                 "ms for one row",

@@ -30,9 +30,8 @@ internal static class WorkFollower
         return session.Live
             ? await session
                 .Console.Status()
-                .StartAsync(
-                    $"task {Markup.Escape(id)}",
-                    status => WatchAsync(work => status.Status(Markup.Escape(WorkText.Line(work))))
+                .StartAsync($"task {Markup.Escape(id)}", status =>
+                    WatchAsync(work => status.Status(Markup.Escape(WorkText.Line(work))))
                 )
             : await WatchAsync(Lines(session, print));
 

@@ -58,15 +58,11 @@ internal sealed class DatasetUpload
         };
         foreach (var (name, path, length) in _files)
         {
-            var file = new FileContent(
-                path,
-                length,
-                count =>
-                {
-                    sent += count;
-                    _progress?.Report(new(DatasetImportStage.Uploading, sent, _total, 0));
-                }
-            );
+            var file = new FileContent(path, length, count =>
+            {
+                sent += count;
+                _progress?.Report(new(DatasetImportStage.Uploading, sent, _total, 0));
+            });
             body.Add(file, "file", name);
         }
         return body;

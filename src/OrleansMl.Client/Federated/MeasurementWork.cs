@@ -62,8 +62,7 @@ internal static class MeasurementWork
             Base = default,
             Remaining = TimeSpan.FromSeconds(response.RemainingSeconds ?? 0),
         };
-        var sums =
-            (await count(task, cancellationToken)).Sums
+        var sums = (await count(task, cancellationToken)).Sums
             ?? throw new InvalidOperationException(
                 "A statistics round needs the class Device. Remove the capability 'statistics'."
             );

@@ -68,8 +68,7 @@ internal sealed class SecureTurn(
 
     private SecureClient OpenClient()
     {
-        var name =
-            update.Task.Group
+        var name = update.Task.Group
             ?? throw new InvalidDataException(
                 "The gateway did not assign this device to a group for secure aggregation."
             );

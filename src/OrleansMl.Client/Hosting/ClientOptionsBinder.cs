@@ -18,8 +18,9 @@ internal static class ClientOptionsBinder
         var properties = options.GetType().GetProperties().Where(IsConfigurable).ToList();
         foreach (var entry in section.GetChildren())
         {
-            var property =
-                properties.Find(p => p.Name.Equals(entry.Key, StringComparison.OrdinalIgnoreCase))
+            var property = properties.Find(p =>
+                p.Name.Equals(entry.Key, StringComparison.OrdinalIgnoreCase)
+            )
                 ?? throw Invalid(
                     $"{entry.Path} is not an option: expected one of {string.Join(", ", properties.Select(p => p.Name))}."
                 );

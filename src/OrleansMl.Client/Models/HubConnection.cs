@@ -223,8 +223,8 @@ internal sealed partial class HubConnection : IDisposable
             return null;
 
         var cache = Setting("XDG_CACHE_HOME") ?? "~/.cache";
-        var path =
-            Setting("HF_TOKEN_PATH") ?? $"{Setting("HF_HOME") ?? $"{cache}/huggingface"}/token";
+        var path = Setting("HF_TOKEN_PATH")
+            ?? $"{Setting("HF_HOME") ?? $"{cache}/huggingface"}/token";
         if (path is ['~', '/' or '\\', ..])
             path = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + path[1..];
 

@@ -60,8 +60,8 @@ internal sealed record ModelFolder(IReadOnlyList<string> Graph, IReadOnlyList<st
             );
         }
 
-        var graph =
-            onnxFile ?? (graphs is [var only] ? only : Array.Find(UsualGraphs, graphs.Contains));
+        var graph = onnxFile
+            ?? (graphs is [var only] ? only : Array.Find(UsualGraphs, graphs.Contains));
         if (graph is null || !graphs.Contains(graph))
             throw new InvalidInputException(
                 $"{source} has no {graph ?? "model.onnx"}. Choose one of its ONNX files with --onnx-file: {string.Join(", ", graphs.Take(20))}."

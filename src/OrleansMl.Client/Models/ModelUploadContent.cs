@@ -84,16 +84,11 @@ internal sealed class ModelUploadContent
             body.Add(Content(file), "file", Path.GetFileName(file.Path));
         return body;
 
-        FileContent Content((string Path, long Length) file) =>
-            new(
-                file.Path,
-                file.Length,
-                count =>
-                {
-                    total += count;
-                    _sent?.Report(total);
-                }
-            );
+        FileContent Content((string Path, long Length) file) => new(file.Path, file.Length, count =>
+            {
+                total += count;
+                _sent?.Report(total);
+            });
     }
 
     private static void AddNames(

@@ -28,13 +28,11 @@ internal sealed class MemberReaders
             foreach (var constructor in type.GetConstructors(CallGraph.Declared))
                 Trace(
                     constructor,
-                    Array.Find(
-                        constructor.GetParameters(),
-                        parameter =>
-                            source.Member.Name.Equals(
-                                parameter.Name,
-                                StringComparison.OrdinalIgnoreCase
-                            )
+                    Array.Find(constructor.GetParameters(), parameter =>
+                        source.Member.Name.Equals(
+                            parameter.Name,
+                            StringComparison.OrdinalIgnoreCase
+                        )
                     )
                 );
         }

@@ -46,11 +46,10 @@ internal sealed class EmbeddingGenerator(IInferenceClient client, string default
                     new(Shorten(vector, options?.Dimensions ?? vector.Length)) { ModelId = model }
                 );
 
-            tokens +=
-                response
-                    .Outputs.FirstOrDefault(tensor => tensor.Name == TokenCount)
-                    ?.AsInt64()
-                    .Sum()
+            tokens += response
+                .Outputs.FirstOrDefault(tensor => tensor.Name == TokenCount)
+                ?.AsInt64()
+                .Sum()
                 ?? 0;
             response.Release();
         }

@@ -17,8 +17,7 @@ public static class ClusterTokenClientBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         builder.Services.AddSingleton(provider =>
         {
-            var tokens =
-                provider.GetService<ITokensClient>()
+            var tokens = provider.GetService<ITokensClient>()
                 ?? throw new InvalidOperationException(
                     "UseOrleansMlToken() needs an OrleansMl client to request tokens. Register one with services.AddOrleansMlClient(…), or pass an OrleansMlClient as an argument."
                 );

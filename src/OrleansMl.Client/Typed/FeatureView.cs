@@ -94,8 +94,8 @@ internal sealed class FeatureView<TRow>(IClusterCalls cluster, string name) : IF
 
     private void Set(object row, RowMember member, string? text)
     {
-        var type =
-            (member.Member as PropertyInfo)?.PropertyType ?? ((FieldInfo)member.Member).FieldType;
+        var type = (member.Member as PropertyInfo)?.PropertyType
+            ?? ((FieldInfo)member.Member).FieldType;
         var lacksValue = text is null && type == member.Type && type.IsValueType;
         if (
             member.IsConverted

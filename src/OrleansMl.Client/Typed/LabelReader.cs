@@ -18,8 +18,8 @@ namespace OrleansMl.Client.Typed;
 /// <summary>Reads predictions from one version's outputs.</summary>
 internal sealed class LabelReader<TLabel>
 {
-    private static readonly Type Type =
-        Nullable.GetUnderlyingType(typeof(TLabel)) ?? typeof(TLabel);
+    private static readonly Type Type = Nullable.GetUnderlyingType(typeof(TLabel))
+        ?? typeof(TLabel);
     private static readonly ColumnKind? Kind = RowMember.KindOf(Type);
 
     private readonly ModelSignature _signature;
@@ -34,8 +34,7 @@ internal sealed class LabelReader<TLabel>
     public LabelReader(ModelDescription model, RowMember? label)
     {
         _model = Invariant($"'{model.Model}@{model.Version}'");
-        _signature =
-            model.Signature
+        _signature = model.Signature
             ?? throw new InvalidInputException(
                 $"The model {_model} was described without its signature."
             );
@@ -299,8 +298,8 @@ internal sealed class LabelReader<TLabel>
         catch (OverflowException) when (double.IsFinite(number))
         {
             var name = number < 0 ? nameof(int.MinValue) : nameof(int.MaxValue);
-            var limit =
-                Type.GetField(name)?.GetValue(null) ?? Type.GetProperty(name)!.GetValue(null)!;
+            var limit = Type.GetField(name)?.GetValue(null)
+                ?? Type.GetProperty(name)!.GetValue(null)!;
             notes.Add(
                 row,
                 "range",

@@ -54,22 +54,17 @@ public static class ModelServiceCollectionExtensions
         )
             services.Remove(plain);
 
-        services.AddKeyedSingleton(
-            model,
-            (provider, _) =>
-                new ModelStartup(() =>
-                    provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
-                )
+        services.AddKeyedSingleton(model, (provider, _) =>
+            new ModelStartup(() =>
+                provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
+            )
         );
-        services.TryAddKeyedSingleton<IPredictor<TRow, TLabel>>(
-            model,
-            (provider, _) =>
-            {
-                var registered = new RegisteredModel<TRow, TLabel>(provider, definition, rows);
-                provider.GetRequiredKeyedService<ModelStartup>(model).SetUp = registered.SetUpAsync;
-                return registered;
-            }
-        );
+        services.TryAddKeyedSingleton<IPredictor<TRow, TLabel>>(model, (provider, _) =>
+        {
+            var registered = new RegisteredModel<TRow, TLabel>(provider, definition, rows);
+            provider.GetRequiredKeyedService<ModelStartup>(model).SetUp = registered.SetUpAsync;
+            return registered;
+        });
         services.TryAddSingleton(provider =>
             provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
         );

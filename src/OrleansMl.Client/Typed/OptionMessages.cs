@@ -81,9 +81,8 @@ internal static class OptionMessages
             return Invariant($"Yaml, line {detail.Line}, column {detail.Column}: {detail.Message}");
 
         var option = Array
-            .Find(
-                Options,
-                entry => detail.Path?.StartsWith(entry.Path, StringComparison.Ordinal) is true
+            .Find(Options, entry =>
+                detail.Path?.StartsWith(entry.Path, StringComparison.Ordinal) is true
             )
             .Option;
         return option is null

@@ -232,9 +232,11 @@ internal sealed partial class Predictor<TRow, TLabel>(
         predictions ??= await InferAsync(rows, cancellationToken);
         return note is null
             ? predictions
-            : Array.ConvertAll(
-                predictions,
-                each => each with { Notes = (string[])[.. each.Notes, note] }
+            : Array.ConvertAll(predictions, each =>
+                each with
+                {
+                    Notes = (string[])[.. each.Notes, note],
+                }
             );
     }
 

@@ -28,10 +28,8 @@ public static class PredictorServiceCollectionExtensions
         InferenceCallOptions? options = null
     )
     {
-        services.TryAddKeyedSingleton(
-            model,
-            (provider, _) =>
-                provider.GetRequiredService<OrleansMlContext>().Predictor(model, label, options)
+        services.TryAddKeyedSingleton(model, (provider, _) =>
+            provider.GetRequiredService<OrleansMlContext>().Predictor(model, label, options)
         );
         services.TryAddSingleton(provider =>
             provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
@@ -46,9 +44,8 @@ public static class PredictorServiceCollectionExtensions
     /// <summary>Registers an <see cref="ITopic{TRow}"/> with the topic's name as its key. The first one of its type also needs no key.</summary>
     public static IServiceCollection AddTopic<TRow>(this IServiceCollection services, string topic)
     {
-        services.TryAddKeyedSingleton(
-            topic,
-            (provider, _) => provider.GetRequiredService<OrleansMlContext>().Topic<TRow>(topic)
+        services.TryAddKeyedSingleton(topic, (provider, _) =>
+            provider.GetRequiredService<OrleansMlContext>().Topic<TRow>(topic)
         );
         services.TryAddSingleton(provider => provider.GetRequiredKeyedService<ITopic<TRow>>(topic));
         return services;

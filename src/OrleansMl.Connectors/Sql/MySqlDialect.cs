@@ -86,18 +86,15 @@ internal sealed class MySqlDialect : SqlDialect
                 AllowsIntegers = true,
             },
             MySqlDbType.Bit when column.ColumnSize == 1 => new(SqlType.Boolean, ReadInteger),
-            MySqlDbType.UInt64 or MySqlDbType.Bit => new(
-                SqlType.BigInteger,
-                (reader, i) =>
-                    SqlValue.Of(Convert.ToString(reader.GetValue(i), CultureInfo.InvariantCulture)!)
+            MySqlDbType.UInt64 or MySqlDbType.Bit => new(SqlType.BigInteger, (reader, i) =>
+                SqlValue.Of(Convert.ToString(reader.GetValue(i), CultureInfo.InvariantCulture)!)
             ),
             MySqlDbType.Decimal or MySqlDbType.NewDecimal => new(
                 column.NumericScale == 0 ? SqlType.BigInteger : SqlType.Decimal,
                 (reader, i) => SqlValue.Of(((MySqlDataReader)reader).GetMySqlDecimal(i).ToString())
             ),
-            MySqlDbType.Float or MySqlDbType.Double => new(
-                SqlType.Float,
-                (reader, i) => SqlValue.Of(reader.GetDouble(i))
+            MySqlDbType.Float or MySqlDbType.Double => new(SqlType.Float, (reader, i) =>
+                SqlValue.Of(reader.GetDouble(i))
             ),
             MySqlDbType.Date or MySqlDbType.Newdate or MySqlDbType.DateTime => new(
                 SqlType.Timestamp,

@@ -128,9 +128,8 @@ internal sealed class PostgreSqlDialect : SqlDialect
             "integer" => new(SqlType.Integer, (reader, i) => SqlValue.Of(reader.GetInt32(i))),
             "bigint" => new(SqlType.Integer, (reader, i) => SqlValue.Of(reader.GetInt64(i))),
             "real" => new(SqlType.Float, (reader, i) => SqlValue.Of(reader.GetFloat(i))),
-            "double precision" => new(
-                SqlType.Float,
-                (reader, i) => SqlValue.Of(reader.GetDouble(i))
+            "double precision" => new(SqlType.Float, (reader, i) =>
+                SqlValue.Of(reader.GetDouble(i))
             ),
             "boolean" => new(SqlType.Boolean, (reader, i) => SqlValue.Of(reader.GetBoolean(i))),
             "numeric" => new(
@@ -139,17 +138,14 @@ internal sealed class PostgreSqlDialect : SqlDialect
                     : SqlType.Decimal,
                 ReadNumeric
             ),
-            Money => new(
-                SqlType.Decimal,
-                (reader, i) =>
-                    SqlValue.Of(reader.GetDecimal(i).ToString(CultureInfo.InvariantCulture))
+            Money => new(SqlType.Decimal, (reader, i) =>
+                SqlValue.Of(reader.GetDecimal(i).ToString(CultureInfo.InvariantCulture))
             )
             {
                 Note = "was read with two decimal places",
             },
-            "date" => new(
-                SqlType.Timestamp,
-                (reader, i) => SinceEpoch((Int128)reader.GetInt32(i) * TimeSpan.MicrosecondsPerDay)
+            "date" => new(SqlType.Timestamp, (reader, i) =>
+                SinceEpoch((Int128)reader.GetInt32(i) * TimeSpan.MicrosecondsPerDay)
             ),
             "timestamp without time zone" => new(SqlType.Timestamp, ReadTimestamp),
             "timestamp with time zone" => new SqlColumn(SqlType.Timestamp, ReadTimestamp).InUtc(),

@@ -40,19 +40,12 @@ internal sealed class QueryContent(SqlQuery query, SourceRequest source)
                 _widened.Contains(column.Name)
             )),
         ];
-        return
-        [
-            .. query.Columns.Zip(
-                _converters,
-                (column, converter) =>
-                    new DatasetColumn
-                    {
-                        Name = column.Name,
-                        Kind = converter.Kind,
-                        Nullable = true,
-                    }
-            ),
-        ];
+        return [.. query.Columns.Zip(_converters, (column, converter) => new DatasetColumn
+                {
+                    Name = column.Name,
+                    Kind = converter.Kind,
+                    Nullable = true,
+                })];
     }
 
     public IEnumerable<int> Read(QueryBuffer buffer, CancellationToken cancellationToken)

@@ -85,10 +85,8 @@ internal sealed class SqlServerDialect : SqlDialect
     public override SqlColumn? Map(DbColumn column) =>
         column.DataTypeName switch
         {
-            "tinyint" or "smallint" or "int" or "bigint" => new(
-                SqlType.Integer,
-                (reader, i) =>
-                    SqlValue.Of(Convert.ToInt64(reader.GetValue(i), CultureInfo.InvariantCulture))
+            "tinyint" or "smallint" or "int" or "bigint" => new(SqlType.Integer, (reader, i) =>
+                SqlValue.Of(Convert.ToInt64(reader.GetValue(i), CultureInfo.InvariantCulture))
             ),
             "bit" => new(SqlType.Boolean, (reader, i) => SqlValue.Of(reader.GetBoolean(i))),
             "real" => new(SqlType.Float, (reader, i) => SqlValue.Of(reader.GetFloat(i))),
@@ -97,34 +95,26 @@ internal sealed class SqlServerDialect : SqlDialect
                 column.NumericScale == 0 ? SqlType.BigInteger : SqlType.Decimal,
                 (reader, i) => SqlValue.Of(((SqlDataReader)reader).GetSqlDecimal(i).ToString())
             ),
-            "money" or "smallmoney" => new(
-                SqlType.Decimal,
-                (reader, i) =>
-                    SqlValue.Of(reader.GetDecimal(i).ToString(CultureInfo.InvariantCulture))
+            "money" or "smallmoney" => new(SqlType.Decimal, (reader, i) =>
+                SqlValue.Of(reader.GetDecimal(i).ToString(CultureInfo.InvariantCulture))
             ),
             "date" or "smalldatetime" or "datetime" or "datetime2" => new(
                 SqlType.Timestamp,
                 (reader, i) => SqlValue.Of(reader.GetDateTime(i))
             ),
-            "datetimeoffset" => new SqlColumn(
-                SqlType.Timestamp,
-                (reader, i) => SqlValue.Of(reader.GetFieldValue<DateTimeOffset>(i).UtcDateTime)
+            "datetimeoffset" => new SqlColumn(SqlType.Timestamp, (reader, i) =>
+                SqlValue.Of(reader.GetFieldValue<DateTimeOffset>(i).UtcDateTime)
             ).InUtc(),
-            "time" => new(
-                SqlType.Text,
-                (reader, i) =>
-                    SqlValue.Of(
-                        reader
-                            .GetFieldValue<TimeSpan>(i)
-                            .ToString("c", CultureInfo.InvariantCulture)
-                    )
+            "time" => new(SqlType.Text, (reader, i) =>
+                SqlValue.Of(
+                    reader.GetFieldValue<TimeSpan>(i).ToString("c", CultureInfo.InvariantCulture)
+                )
             )
             {
                 Note = "was read as text",
             },
-            "uniqueidentifier" => new(
-                SqlType.Text,
-                (reader, i) => SqlValue.Of(reader.GetGuid(i).ToString())
+            "uniqueidentifier" => new(SqlType.Text, (reader, i) =>
+                SqlValue.Of(reader.GetGuid(i).ToString())
             ),
             "char" or "nchar" => SqlColumn.PaddedText,
             _ when column.DataType == typeof(string) => SqlColumn.Text,

@@ -46,8 +46,7 @@ internal sealed class TableScoreWriter(
             async session =>
             {
                 var table = new TargetTable(session, connection.Type, destination);
-                var columns =
-                    await table.FindColumnsAsync(scores.Schema)
+                var columns = await table.FindColumnsAsync(scores.Schema)
                     ?? await table.CreateAsync(scores.Schema);
                 await new TableUpsert(session, table, destination, columns).RunAsync(
                     ReadAsync(scores, columns, cancellationToken),

@@ -64,9 +64,8 @@ internal sealed class TableUpsert(
     // Databases round decimals and times without an error, and a rounded key would identify another row.
     private async Task RequireExactKeysAsync(IAsyncEnumerable<object?[][]> batches)
     {
-        var selection = List(
-            _key,
-            column => column.IsBinary ? column.Name : _dialect.AsText(column)
+        var selection = List(_key, column =>
+            column.IsBinary ? column.Name : _dialect.AsText(column)
         );
         await using var command = session.CreateCommand(
             $"SELECT {selection} FROM {_dialect.Stage} ORDER BY oml_row"

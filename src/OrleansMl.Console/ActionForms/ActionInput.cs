@@ -56,14 +56,10 @@ public sealed class ActionInput
 
     /// <summary>Returns the values with which a form opens.</summary>
     internal static ActionInput Initial(HttpContext context, ActionForm form) =>
-        new(
-            context,
-            form,
-            Guid.NewGuid().ToString("N"),
-            field =>
-                context.Request.Query[field.Name].LastOrDefault()
-                ?? field.Default
-                ?? (field.Choices is [var first, ..] ? first.Value : "")
+        new(context, form, Guid.NewGuid().ToString("N"), field =>
+            context.Request.Query[field.Name].LastOrDefault()
+            ?? field.Default
+            ?? (field.Choices is [var first, ..] ? first.Value : "")
         );
 
     /// <summary>Returns the values that were sent.</summary>

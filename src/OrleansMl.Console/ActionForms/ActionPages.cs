@@ -147,31 +147,20 @@ internal static class ActionPages
     }
 
     private static async Task<ActionState> ReviewAsync(HttpContext context, ActionInput input) =>
-        (
-            await TryAsync(
-                context,
-                input,
-                async plan =>
-                    new(input)
-                    {
-                        Plan = plan,
-                        Review = plan.Review is null ? null : await plan.Review(),
-                        IsSubmitted = true,
-                    }
-            )
-        )!;
+        (await TryAsync(context, input, async plan => new(input)
+                {
+                    Plan = plan,
+                    Review = plan.Review is null ? null : await plan.Review(),
+                    IsSubmitted = true,
+                }))!;
 
     /// <summary>Returns null if the action succeeded and has written the response.</summary>
     private static Task<ActionState?> RunAsync(HttpContext context, ActionInput input) =>
-        TryAsync(
-            context,
-            input,
-            async plan =>
-            {
-                await plan.Run();
-                return null;
-            }
-        );
+        TryAsync(context, input, async plan =>
+        {
+            await plan.Run();
+            return null;
+        });
 
     private static async Task<ActionState?> TryAsync(
         HttpContext context,

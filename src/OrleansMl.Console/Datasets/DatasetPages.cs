@@ -22,14 +22,12 @@ internal static class DatasetPages
             .FiltersByProject();
 
         var one = pages.MapGroup("/datasets/{name}").On(ResourceKind.Dataset, "name");
-        one.MapGet(
-            "",
-            context => Page.WriteAsync<DatasetColumns>(context, hasEmbeddedImages: true)
+        one.MapGet("", context =>
+            Page.WriteAsync<DatasetColumns>(context, hasEmbeddedImages: true)
         );
         one.MapGet("/column", context => Page.WriteAsync<ColumnView>(context));
-        one.MapGet(
-            "/rows",
-            context => Page.WriteAsync<RowBrowser>(context, hasEmbeddedImages: true)
+        one.MapGet("/rows", context =>
+            Page.WriteAsync<RowBrowser>(context, hasEmbeddedImages: true)
         );
         one.MapGet("/versions", context => Page.WriteAsync<DatasetVersions>(context));
         one.MapGet("/compare", context => Page.WriteAsync<VersionComparison>(context));

@@ -20,9 +20,8 @@ internal static class ImportPages
     public static void Map(RouteGroupBuilder pages, RouteGroupBuilder dataset)
     {
         pages
-            .MapGet(
-                "/import",
-                context => Page.WriteAsync<ImportView>(context, hasEmbeddedImages: true)
+            .MapGet("/import", context =>
+                Page.WriteAsync<ImportView>(context, hasEmbeddedImages: true)
             )
             .Needs(OperationAccess.ImportDataset)
             .FiltersByProject();

@@ -22,9 +22,8 @@ internal sealed class VersionDifference
         AddedColumns = [.. after.Schema.Where(column => !earlier.ContainsKey(column.Name))];
         RemovedColumns =
         [
-            .. before.Schema.ExceptBy(
-                after.Schema.Select(column => column.Name),
-                column => column.Name
+            .. before.Schema.ExceptBy(after.Schema.Select(column => column.Name), column =>
+                column.Name
             ),
         ];
         Retyped = pairs.FindAll(pair =>

@@ -22,15 +22,11 @@ internal static class TrashPages
             .ChecksProject();
         one.MapGet("/delete", ConfirmAsync);
         MapChange(one, "delete", DeleteAsync);
-        MapChange(
-            one,
-            "restore",
-            (kind, name, _, context) => DeletionEndpoints.RestoreAsync(kind, name, context)
+        MapChange(one, "restore", (kind, name, _, context) =>
+            DeletionEndpoints.RestoreAsync(kind, name, context)
         );
-        MapChange(
-            one,
-            "purge",
-            (kind, name, _, context) => DeletionEndpoints.PurgeAsync(kind, name, context)
+        MapChange(one, "purge", (kind, name, _, context) =>
+            DeletionEndpoints.PurgeAsync(kind, name, context)
         );
     }
 
@@ -65,24 +61,17 @@ internal static class TrashPages
         string verb,
         Func<string, string, IFormCollection, HttpContext, Task<DeletionResult>> change
     ) =>
-        one.MapPost(
-                $"/{verb}",
-                async (string kind, string name, HttpContext context) =>
-                {
-                    var result = await change(
-                        kind,
-                        name,
-                        await ConsoleForm.ReadAsync(context),
-                        context
-                    );
-                    AuditTrail.AddDetail(context, "from the console");
-                    await WriteAsync(
-                        context,
-                        $"The {new ResourceRef(kind, name)} was {verb}d",
-                        result
-                    );
-                }
-            )
+        one.MapPost($"/{verb}", async (string kind, string name, HttpContext context) =>
+            {
+                var result = await change(
+                    kind,
+                    name,
+                    await ConsoleForm.ReadAsync(context),
+                    context
+                );
+                AuditTrail.AddDetail(context, "from the console");
+                await WriteAsync(context, $"The {new ResourceRef(kind, name)} was {verb}d", result);
+            })
             .Audited($"resource.{verb}", "resource", "name");
 
     private static Task WriteAsync(HttpContext context, string title, DeletionResult result) =>

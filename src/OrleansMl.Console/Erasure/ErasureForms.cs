@@ -99,9 +99,9 @@ internal static class ErasureForms
     {
         var id = $"{context.Request.RouteValues["id"]}";
         var receipt = await ErasurePages.ReadReceiptAsync(context, id);
-        var record =
-            (await ErasurePages.ReadRecordsAsync(context)).Find(each => each.Id == receipt.RecordId)
-            ?? throw new ConflictException($"'{id}' was a dry run, so it cannot be applied again.");
+        var record = (await ErasurePages.ReadRecordsAsync(context)).Find(each =>
+            each.Id == receipt.RecordId
+        ) ?? throw new ConflictException($"'{id}' was a dry run, so it cannot be applied again.");
         return new($"Apply {id} again", Submit, (id, $"erasures/{id}"))
         {
             Description =
@@ -150,9 +150,8 @@ internal static class ErasureForms
             .Flag("--retrain", request.Retrain)
             .Flag("--delete-models", request.DeleteModels)
             .Repeat("--retired-silo", request.RetiredSilos);
-        return new(
-            command,
-            async () => input.Redirect($"erasures/{(await SubmitAsync(context, request)).Id}")
+        return new(command, async () =>
+            input.Redirect($"erasures/{(await SubmitAsync(context, request)).Id}")
         )
         {
             Review = () =>

@@ -30,10 +30,8 @@ internal static class ExperimentPages
             .MapGroup("/experiments/runs/{id}")
             .Needs(OperationAccess.ReadExperiments)
             .ChecksProject();
-        run.MapGet(
-            "/",
-            (string id, HttpContext context) =>
-                Page.WriteAsync<TrackedRunPage>(context, new() { [nameof(TrackedRunPage.Id)] = id })
+        run.MapGet("/", (string id, HttpContext context) =>
+            Page.WriteAsync<TrackedRunPage>(context, new() { [nameof(TrackedRunPage.Id)] = id })
         );
         run.MapGet("/file", DownloadFileAsync);
     }

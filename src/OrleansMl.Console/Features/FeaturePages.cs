@@ -15,10 +15,8 @@ internal static class FeaturePages
             .MapGet("/features", context => Page.WriteAsync<FeatureList>(context))
             .FiltersByProject();
         pages
-            .MapGet(
-                "/features/{view}",
-                (string view, HttpContext context) =>
-                    Page.WriteAsync<FeatureView>(context, new() { ["Name"] = view })
+            .MapGet("/features/{view}", (string view, HttpContext context) =>
+                Page.WriteAsync<FeatureView>(context, new() { ["Name"] = view })
             )
             .On(ResourceKind.FeatureView, "view");
     }

@@ -15,10 +15,8 @@ internal static class FederatedPages
     {
         pages.MapGet("/federated", context => Page.WriteAsync<JobList>(context)).FiltersByProject();
         pages
-            .MapGet(
-                "/federated/{job}",
-                (string job, HttpContext context) =>
-                    Page.WriteAsync<JobView>(context, new() { ["Job"] = job })
+            .MapGet("/federated/{job}", (string job, HttpContext context) =>
+                Page.WriteAsync<JobView>(context, new() { ["Job"] = job })
             )
             .Needs(OperationAccess.ReadFederatedJob)
             .On(ResourceKind.FederatedJob, "job");
@@ -36,13 +34,8 @@ internal static class FederatedPages
     {
         var name = command.ToString().ToLowerInvariant();
         pages
-            .MapGet(
-                $"/federated/{{job}}/{name}",
-                (string job, HttpContext context) =>
-                    Page.WriteAsync<ChangeJob>(
-                        context,
-                        new() { ["Job"] = job, ["Command"] = command }
-                    )
+            .MapGet($"/federated/{{job}}/{name}", (string job, HttpContext context) =>
+                Page.WriteAsync<ChangeJob>(context, new() { ["Job"] = job, ["Command"] = command })
             )
             .Needs(OperationAccess.ControlFederatedJob)
             .On(ResourceKind.FederatedJob, "job");

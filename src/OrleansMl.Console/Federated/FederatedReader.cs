@@ -32,8 +32,7 @@ internal sealed class FederatedReader(
     {
         QueryReading.Name(name, "federated job");
         policy.RequireRead(viewer, ResourceKind.FederatedJob, name);
-        var job =
-            await grains.GetGrain<IFederatedJobGrain>(name).GetAsync(cancellationToken)
+        var job = await grains.GetGrain<IFederatedJobGrain>(name).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Federated job '{name}' was not found.");
         var model = job.Spec.Model.RegisterAs;
         return viewer.Models.Permit(model) ? job : throw viewer.DenyModel(model);

@@ -18,31 +18,19 @@ internal static class FlowPages
             .Needs(OperationAccess.ReadFlows)
             .FiltersByProject();
         pages
-            .MapGet(
-                "/flows/{flow}",
-                (string flow, HttpContext context) =>
-                    Page.WriteAsync<FlowView>(context, new() { [nameof(FlowView.Flow)] = flow })
+            .MapGet("/flows/{flow}", (string flow, HttpContext context) =>
+                Page.WriteAsync<FlowView>(context, new() { [nameof(FlowView.Flow)] = flow })
             )
             .Needs(OperationAccess.ReadFlows)
             .On(ResourceKind.Flow, "flow");
-        MapChange(
-            pages,
-            "run",
-            OperationAccess.RunFlow,
-            (reader, flow, form, stop) =>
-                reader.RunAsync(flow, CommandIds.Take(form["commandId"]), stop)
+        MapChange(pages, "run", OperationAccess.RunFlow, (reader, flow, form, stop) =>
+            reader.RunAsync(flow, CommandIds.Take(form["commandId"]), stop)
         );
-        MapChange(
-            pages,
-            "pause",
-            OperationAccess.ControlFlow,
-            (reader, flow, _, stop) => reader.PauseAsync(flow, paused: true, stop)
+        MapChange(pages, "pause", OperationAccess.ControlFlow, (reader, flow, _, stop) =>
+            reader.PauseAsync(flow, paused: true, stop)
         );
-        MapChange(
-            pages,
-            "resume",
-            OperationAccess.ControlFlow,
-            (reader, flow, _, stop) => reader.PauseAsync(flow, paused: false, stop)
+        MapChange(pages, "resume", OperationAccess.ControlFlow, (reader, flow, _, stop) =>
+            reader.PauseAsync(flow, paused: false, stop)
         );
     }
 

@@ -24,15 +24,11 @@ internal static class LabelingPages
             .FiltersByProject();
 
         var one = pages.MapGroup("/labelings/{labeling}").On(ResourceKind.Labeling, "labeling");
-        one.MapGet(
-            "",
-            (string labeling, HttpContext context) =>
-                Page.WriteAsync<LabelingView>(context, new() { ["Name"] = labeling })
+        one.MapGet("", (string labeling, HttpContext context) =>
+            Page.WriteAsync<LabelingView>(context, new() { ["Name"] = labeling })
         );
-        one.MapGet(
-                "/functions",
-                (string labeling, HttpContext context) =>
-                    Page.WriteAsync<FunctionsView>(context, new() { ["Name"] = labeling })
+        one.MapGet("/functions", (string labeling, HttpContext context) =>
+                Page.WriteAsync<FunctionsView>(context, new() { ["Name"] = labeling })
             )
             .OwnerOnly();
         one.MapPost("/functions", RunFunctionsAsync)
@@ -53,18 +49,11 @@ internal static class LabelingPages
 
     private static void MapLabeling(RouteGroupBuilder one)
     {
-        one.MapGet(
-            "/label",
-            (string labeling, HttpContext context) =>
-                Page.WriteAsync<LabelRows>(context, new() { ["Name"] = labeling })
+        one.MapGet("/label", (string labeling, HttpContext context) =>
+            Page.WriteAsync<LabelRows>(context, new() { ["Name"] = labeling })
         );
-        one.MapGet(
-            "/review",
-            (string labeling, HttpContext context) =>
-                Page.WriteAsync<LabelRows>(
-                    context,
-                    new() { ["Name"] = labeling, ["IsReview"] = true }
-                )
+        one.MapGet("/review", (string labeling, HttpContext context) =>
+            Page.WriteAsync<LabelRows>(context, new() { ["Name"] = labeling, ["IsReview"] = true })
         );
         one.MapGet(
             "/label/rows",
@@ -86,10 +75,9 @@ internal static class LabelingPages
     )
     {
         var form = await ConsoleForm.ReadAsync(context);
-        var request =
-            DocumentJson.Read<LabelChangeRequest>(
-                System.Text.Encoding.UTF8.GetBytes(form["request"].ToString())
-            ) ?? throw RequestException.Invalid("request: expected label changes, got null.");
+        var request = DocumentJson.Read<LabelChangeRequest>(
+            System.Text.Encoding.UTF8.GetBytes(form["request"].ToString())
+        ) ?? throw RequestException.Invalid("request: expected label changes, got null.");
         var receipt = await ManualLabelEndpoints.StoreAsync(labeling, request, manual, context);
         return Json(context, receipt);
     }

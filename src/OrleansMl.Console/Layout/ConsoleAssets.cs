@@ -36,17 +36,14 @@ internal sealed class ConsoleAssets
 
     public static void Map(IEndpointRouteBuilder pages) =>
         pages
-            .MapGet(
-                "/assets/{name}",
-                (string name, ConsoleAssets assets, HttpContext context) =>
-                    assets.WriteAsync(name, context)
+            .MapGet("/assets/{name}", (string name, ConsoleAssets assets, HttpContext context) =>
+                assets.WriteAsync(name, context)
             )
             .IsOpen();
 
     private Task WriteAsync(string name, HttpContext context)
     {
-        var asset =
-            _assets.GetValueOrDefault(name)
+        var asset = _assets.GetValueOrDefault(name)
             ?? throw new NotFoundException($"The console has no file '{name}'.");
         var response = context.Response;
         response.ContentType = asset.Type;
@@ -86,8 +83,7 @@ internal sealed class ConsoleAssets
 
     private static byte[] ReadResource(string name)
     {
-        using var stream =
-            typeof(ConsoleAssets).Assembly.GetManifestResourceStream(name)
+        using var stream = typeof(ConsoleAssets).Assembly.GetManifestResourceStream(name)
             ?? throw new InvalidOperationException(
                 $"The embedded file {name} is missing from the application."
             );

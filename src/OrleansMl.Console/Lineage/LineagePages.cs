@@ -13,10 +13,8 @@ internal static class LineagePages
     public static void Map(RouteGroupBuilder pages)
     {
         pages
-            .MapGet(
-                "/lineage/{kind}/{name}",
-                (string kind, string name, HttpContext context) =>
-                    Page.WriteAsync<LineageView>(context, new() { ["Thing"] = $"{kind}/{name}" })
+            .MapGet("/lineage/{kind}/{name}", (string kind, string name, HttpContext context) =>
+                Page.WriteAsync<LineageView>(context, new() { ["Thing"] = $"{kind}/{name}" })
             )
             .Needs(OperationAccess.ReadLineage)
             .ChecksProject();

@@ -24,10 +24,8 @@ internal static class ModelPages
         Actions.ModelActionPages.Map(pages);
         pages.MapGet("/models", context => Page.WriteAsync<ModelList>(context)).FiltersByProject();
         pages
-            .MapGet(
-                "/models/{model}",
-                (string model, HttpContext context) =>
-                    Page.WriteAsync<ModelView>(context, new() { [nameof(ModelView.Model)] = model })
+            .MapGet("/models/{model}", (string model, HttpContext context) =>
+                Page.WriteAsync<ModelView>(context, new() { [nameof(ModelView.Model)] = model })
             )
             .Needs(OperationAccess.ReadModel);
         pages
@@ -45,24 +43,18 @@ internal static class ModelPages
             )
             .Needs(OperationAccess.ReadModel);
         pages
-            .MapGet(
-                TryRoute,
-                (string model, int version, HttpContext context) =>
-                    WriteTryAsync(model, version, submitted: null, context)
+            .MapGet(TryRoute, (string model, int version, HttpContext context) =>
+                WriteTryAsync(model, version, submitted: null, context)
             )
             .Needs(OperationAccess.Predict);
         pages
-            .MapPost(
-                TryRoute,
-                async (string model, int version, HttpContext context) =>
-                    await WriteTryAsync(model, version, await ReadTryFormAsync(context), context)
+            .MapPost(TryRoute, async (string model, int version, HttpContext context) =>
+                await WriteTryAsync(model, version, await ReadTryFormAsync(context), context)
             )
             .Needs(OperationAccess.Predict);
         pages
-            .MapGet(
-                "/models/{model}/alias",
-                (string model, HttpContext context) =>
-                    Page.WriteAsync<MoveAlias>(context, new() { [nameof(MoveAlias.Model)] = model })
+            .MapGet("/models/{model}/alias", (string model, HttpContext context) =>
+                Page.WriteAsync<MoveAlias>(context, new() { [nameof(MoveAlias.Model)] = model })
             )
             .Needs(OperationAccess.PromoteModel);
         pages

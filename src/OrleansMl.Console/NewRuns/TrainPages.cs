@@ -28,12 +28,10 @@ internal static class TrainPages
     public static void Map(RouteGroupBuilder pages)
     {
         pages
-            .MapGet(
-                "/train",
-                context =>
-                    string.IsNullOrWhiteSpace(context.Request.Query["dataset"])
-                        ? Page.WriteAsync<ChooseDataset>(context)
-                        : Page.WriteAsync<TrainView>(context)
+            .MapGet("/train", context =>
+                string.IsNullOrWhiteSpace(context.Request.Query["dataset"])
+                    ? Page.WriteAsync<ChooseDataset>(context)
+                    : Page.WriteAsync<TrainView>(context)
             )
             .Needs(OperationAccess.SubmitRun)
             .FiltersByProject();

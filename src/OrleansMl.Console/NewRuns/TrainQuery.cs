@@ -32,10 +32,9 @@ internal static class TrainQuery
         var request = context.Request;
         var reference = DatasetReference.Parse(Field(request, "dataset") ?? "");
         Caller.Require(context, Permission.Read, ResourceKind.Dataset, reference.Name);
-        var dataset =
-            await context
-                .Grain<IDatasetGrain>(reference.Name)
-                .GetPublicVersionAsync(reference.Version, context.RequestAborted)
+        var dataset = await context
+            .Grain<IDatasetGrain>(reference.Name)
+            .GetPublicVersionAsync(reference.Version, context.RequestAborted)
             ?? throw new NotFoundException(
                 $"Dataset '{reference}' was not found. Import it first."
             );

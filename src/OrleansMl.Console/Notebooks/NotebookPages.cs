@@ -19,14 +19,8 @@ internal static class NotebookPages
             .MapGroup("/work/{id}/notebook")
             .Needs(OperationAccess.ReadTasks)
             .On(ResourceKind.Task, "id");
-        notebook.MapGet(
-            "/",
-            (string id, HttpContext context) =>
-                Page.WriteAsync<NotebookView>(
-                    context,
-                    new() { ["Id"] = id },
-                    hasEmbeddedImages: true
-                )
+        notebook.MapGet("/", (string id, HttpContext context) =>
+            Page.WriteAsync<NotebookView>(context, new() { ["Id"] = id }, hasEmbeddedImages: true)
         );
         notebook.MapGet("/download", DownloadAsync);
     }

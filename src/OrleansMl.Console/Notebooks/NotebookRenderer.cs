@@ -56,9 +56,8 @@ internal static class NotebookRenderer
     )
     {
         var omitted = budget.Omitted;
-        var html = SafeHtml.FromMarkdown(
-            source,
-            name => budget.Take(images.GetValueOrDefault(name))
+        var html = SafeHtml.FromMarkdown(source, name =>
+            budget.Take(images.GetValueOrDefault(name))
         );
         return budget.Omitted == omitted
             ? html

@@ -41,10 +41,10 @@ internal static partial class SafeHtml
         try
         {
             return (
-                    markdown.Length > MaxLength
-                        ? null
-                        : FromHtml(Markdown.ToHtml(markdown, Pipeline), attachments)
-                ) ?? Preformatted();
+                markdown.Length > MaxLength
+                    ? null
+                    : FromHtml(Markdown.ToHtml(markdown, Pipeline), attachments)
+            ) ?? Preformatted();
         }
         catch (ArgumentException)
         {

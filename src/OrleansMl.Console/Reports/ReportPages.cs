@@ -23,18 +23,16 @@ internal static class ReportPages
     public static void Map(RouteGroupBuilder pages)
     {
         pages
-            .MapGet(
-                Route,
-                (string model, int version, HttpContext context) =>
-                    Page.WriteAsync<ReportView>(
-                        context,
-                        new()
-                        {
-                            [nameof(ReportView.Model)] = model,
-                            [nameof(ReportView.Version)] = version,
-                        },
-                        hasEmbeddedImages: true
-                    )
+            .MapGet(Route, (string model, int version, HttpContext context) =>
+                Page.WriteAsync<ReportView>(
+                    context,
+                    new()
+                    {
+                        [nameof(ReportView.Model)] = model,
+                        [nameof(ReportView.Version)] = version,
+                    },
+                    hasEmbeddedImages: true
+                )
             )
             .Needs(OperationAccess.ReadReport);
         pages

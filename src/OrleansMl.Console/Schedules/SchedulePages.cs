@@ -24,20 +24,14 @@ internal static class SchedulePages
             .Needs(OperationAccess.ListSchedules)
             .FiltersByProject();
         schedules.MapGet("/{schedule}", ShowAsync);
-        MapChange(
-            schedules,
-            "run",
-            (name, form, context) => ScheduleEndpoints.FireAsync(name, form["commandId"], context)
+        MapChange(schedules, "run", (name, form, context) =>
+            ScheduleEndpoints.FireAsync(name, form["commandId"], context)
         );
-        MapChange(
-            schedules,
-            "pause",
-            (name, _, context) => ScheduleEndpoints.PauseAsync(name, paused: true, context)
+        MapChange(schedules, "pause", (name, _, context) =>
+            ScheduleEndpoints.PauseAsync(name, paused: true, context)
         );
-        MapChange(
-            schedules,
-            "resume",
-            (name, _, context) => ScheduleEndpoints.PauseAsync(name, paused: false, context)
+        MapChange(schedules, "resume", (name, _, context) =>
+            ScheduleEndpoints.PauseAsync(name, paused: false, context)
         );
 
         pages
@@ -71,15 +65,12 @@ internal static class SchedulePages
         Func<string, IFormCollection, HttpContext, Task> change
     ) =>
         schedules
-            .MapPost(
-                $"/{{schedule}}/{name}",
-                async (string schedule, HttpContext context) =>
-                {
-                    await change(schedule, await ConsoleForm.ReadAsync(context), context);
-                    AuditTrail.AddDetail(context, "from the console");
-                    Page.SeeOther(context, $"{ConsoleEndpoints.Root}/schedules/{schedule}");
-                }
-            )
+            .MapPost($"/{{schedule}}/{name}", async (string schedule, HttpContext context) =>
+            {
+                await change(schedule, await ConsoleForm.ReadAsync(context), context);
+                AuditTrail.AddDetail(context, "from the console");
+                Page.SeeOther(context, $"{ConsoleEndpoints.Root}/schedules/{schedule}");
+            })
             .Needs(OperationAccess.ControlSchedule)
             .Audited($"schedule.{name}", "schedule", "schedule");
 }

@@ -69,8 +69,7 @@ internal sealed partial class IdentityProvider(
             throw Explain(result.Failure);
 
         // The handler accepts unsigned ID tokens in this flow and any algorithm, so apply the issuer's own rules as well.
-        var idToken =
-            result.Properties.GetTokenValue(OpenIdConnectParameterNames.IdToken)
+        var idToken = result.Properties.GetTokenValue(OpenIdConnectParameterNames.IdToken)
             ?? throw Explain(failure: null);
         var (user, _) = await Issuer!.VerifyAsync(
             new JsonWebToken(idToken),

@@ -27,40 +27,30 @@ internal static class TopicPages
             .Needs(OperationAccess.ReadTopics)
             .On(ResourceKind.Topic, "topic");
         topics.MapGet("/", context => Page.WriteAsync<TopicList>(context)).FiltersByProject();
-        topics.MapGet(
-            "/{topic}",
-            (string topic, HttpContext context) =>
-                Page.WriteAsync<TopicView>(
-                    context,
-                    new() { [nameof(TopicView.Name)] = QueryReading.Name(topic, "topic") }
-                )
+        topics.MapGet("/{topic}", (string topic, HttpContext context) =>
+            Page.WriteAsync<TopicView>(
+                context,
+                new() { [nameof(TopicView.Name)] = QueryReading.Name(topic, "topic") }
+            )
         );
 
         var groups = topics.MapGroup("/{topic}/groups/{group}").OwnerOnly();
-        groups.MapGet(
-            "",
-            (string topic, string group, HttpContext context) =>
-                Page.WriteAsync<GroupView>(
-                    context,
-                    new() { [nameof(GroupView.Id)] = IdOf(topic, group) }
-                )
+        groups.MapGet("", (string topic, string group, HttpContext context) =>
+            Page.WriteAsync<GroupView>(
+                context,
+                new() { [nameof(GroupView.Id)] = IdOf(topic, group) }
+            )
         );
-        MapChange(
-            groups,
-            "pause",
-            (store, id, _, context) =>
-                store.SetPausedAsync(
-                    id,
-                    paused: true,
-                    $"Paused by {Caller.Name(context)}.",
-                    context.RequestAborted
-                )
+        MapChange(groups, "pause", (store, id, _, context) =>
+            store.SetPausedAsync(
+                id,
+                paused: true,
+                $"Paused by {Caller.Name(context)}.",
+                context.RequestAborted
+            )
         );
-        MapChange(
-            groups,
-            "resume",
-            (store, id, _, context) =>
-                store.SetPausedAsync(id, paused: false, "", context.RequestAborted)
+        MapChange(groups, "resume", (store, id, _, context) =>
+            store.SetPausedAsync(id, paused: false, "", context.RequestAborted)
         );
         MapChange(groups, "dead/retry", RetryAsync);
     }

@@ -19,9 +19,8 @@ internal static class RunPages
             .Needs(OperationAccess.ReadRun)
             .On(ResourceKind.Task, "id");
         pages
-            .MapGet(
-                "/runs/{id}/cancel",
-                (string id, HttpContext context) => Show<CancelRun>(id, context)
+            .MapGet("/runs/{id}/cancel", (string id, HttpContext context) =>
+                Show<CancelRun>(id, context)
             )
             .Needs(OperationAccess.ControlRun)
             .On(ResourceKind.Task, "id");

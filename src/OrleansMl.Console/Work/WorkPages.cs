@@ -17,10 +17,8 @@ internal static class WorkPages
             .Needs(OperationAccess.ReadTasks)
             .FiltersByProject();
         pages
-            .MapGet(
-                "/work/{id}",
-                (string id, HttpContext context) =>
-                    Page.WriteAsync<WorkView>(context, new() { ["Id"] = id })
+            .MapGet("/work/{id}", (string id, HttpContext context) =>
+                Page.WriteAsync<WorkView>(context, new() { ["Id"] = id })
             )
             .Needs(OperationAccess.ReadTasks)
             .On(ResourceKind.Task, "id");
@@ -32,10 +30,8 @@ internal static class WorkPages
     {
         var name = change.ToString().ToLowerInvariant();
         pages
-            .MapGet(
-                $"/work/{{id}}/{name}",
-                (string id, HttpContext context) =>
-                    Page.WriteAsync<ChangeWork>(context, new() { ["Id"] = id, ["Change"] = change })
+            .MapGet($"/work/{{id}}/{name}", (string id, HttpContext context) =>
+                Page.WriteAsync<ChangeWork>(context, new() { ["Id"] = id, ["Change"] = change })
             )
             .Needs(OperationAccess.ControlTask)
             .On(ResourceKind.Task, "id");

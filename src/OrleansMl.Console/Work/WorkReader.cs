@@ -31,8 +31,8 @@ internal sealed class WorkReader(IGrainFactory grains, WorkKinds kinds, AccessPo
     {
         policy.RequireRead(viewer, ResourceKind.Task, id, ClientScope.All);
         return await grains
-                .GetGrain<IWorkGrain>(QueryReading.Name(id, "work"))
-                .GetAsync(cancellationToken)
+            .GetGrain<IWorkGrain>(QueryReading.Name(id, "work"))
+            .GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Task '{id}' was not found.");
     }
 

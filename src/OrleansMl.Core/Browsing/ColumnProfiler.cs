@@ -68,9 +68,8 @@ internal static class ColumnProfiler
                     [.. groups.Select(group => group.Categories.GetValueOrDefault(value))]
                 ))
                 .OrderByDescending(bin =>
-                    bin.Counts.Zip(
-                            groups,
-                            (count, group) => (double)count / Math.Max(1, group.Count)
+                    bin.Counts.Zip(groups, (count, group) =>
+                            (double)count / Math.Max(1, group.Count)
                         )
                         .Max()
                 )

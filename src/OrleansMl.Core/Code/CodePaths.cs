@@ -66,9 +66,8 @@ public sealed partial class CodePaths
             .Concat(_tasks.Where(task => task.Find("entry") is null).Select(InsertEntry));
         return edits
             .OrderByDescending(edit => edit.Start)
-            .Aggregate(
-                _text,
-                (text, edit) => text.Remove(edit.Start, edit.Length).Insert(edit.Start, edit.Text)
+            .Aggregate(_text, (text, edit) =>
+                text.Remove(edit.Start, edit.Length).Insert(edit.Start, edit.Text)
             );
     }
 

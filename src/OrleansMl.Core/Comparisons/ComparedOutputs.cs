@@ -52,8 +52,8 @@ internal static class ComparedOutputs
                         .Select(output =>
                             output with
                             {
-                                PositiveClass =
-                                    output.PositiveClass ?? output.InferPositiveClass(dataset),
+                                PositiveClass = output.PositiveClass
+                                    ?? output.InferPositiveClass(dataset),
                             }
                         ),
                 ],
@@ -66,8 +66,7 @@ internal static class ComparedOutputs
                 .Select(output =>
                     output with
                     {
-                        PositiveClass =
-                            output.PositiveClass
+                        PositiveClass = output.PositiveClass
                             ?? others.First(output.IsLike).PositiveClass
                             ?? output.InferPositiveClass(dataset),
                     }

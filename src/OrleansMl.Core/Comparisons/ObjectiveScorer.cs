@@ -179,10 +179,8 @@ public sealed class ObjectiveScorer
         [
             .. ObjectiveScoring.Pad(
                 _plan.Inputs[0].Preprocessing!,
-                Array.ConvertAll(
-                    rows,
-                    row =>
-                        _encoder!.Encode([.. columns.Select(column => TaskValues.Of(column, row))])
+                Array.ConvertAll(rows, row =>
+                    _encoder!.Encode([.. columns.Select(column => TaskValues.Of(column, row))])
                 )
             ),
         ];

@@ -69,8 +69,7 @@ public static class PositiveClasses
 
         return signature with
         {
-            PositiveClass =
-                Match(classes, signature, label)
+            PositiveClass = Match(classes, signature, label)
                 ?? throw new InvalidInputException(
                     $"positive class: '{label}' is not a class of the model{NearestName.Hint(label, classes)}"
                 ),

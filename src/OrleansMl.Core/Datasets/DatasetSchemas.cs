@@ -28,8 +28,7 @@ public static class DatasetSchemas
         [
             .. parent.Schema.Select(expected =>
             {
-                var got =
-                    added.FirstOrDefault(c => c.Name == expected.Name)
+                var got = added.FirstOrDefault(c => c.Name == expected.Name)
                     ?? throw new InvalidInputException(
                         $"Cannot append to {parent.Id}: the new rows have no column '{expected.Name}' ({Describe(expected)}). Their columns are {Names(added)}."
                     );

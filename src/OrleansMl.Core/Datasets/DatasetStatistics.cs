@@ -100,17 +100,15 @@ public sealed class DatasetStatistics
                     Rows = a.Rows + b.Rows,
                     Columns =
                     [
-                        .. a.Columns.Zip(
-                            b.Columns,
-                            (x, y) =>
-                                Combine(x, y, limits) with
-                                {
-                                    Quantiles = CombineQuantiles(
-                                        x,
-                                        y,
-                                        limits.QuantilesOf(a.Columns.Count, split)
-                                    ),
-                                }
+                        .. a.Columns.Zip(b.Columns, (x, y) =>
+                            Combine(x, y, limits) with
+                            {
+                                Quantiles = CombineQuantiles(
+                                    x,
+                                    y,
+                                    limits.QuantilesOf(a.Columns.Count, split)
+                                ),
+                            }
                         ),
                     ],
                 }

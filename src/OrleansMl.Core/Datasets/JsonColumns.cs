@@ -118,8 +118,7 @@ public sealed class JsonColumns
             return;
 
         Unread++;
-        var known =
-            _unreadable.GetValueOrDefault(column.Name)
+        var known = _unreadable.GetValueOrDefault(column.Name)
             ?? new UnreadableValues
             {
                 Column = column.Name,

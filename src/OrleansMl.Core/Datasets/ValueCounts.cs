@@ -81,11 +81,8 @@ internal static class ValueCounts
     )
     {
         var fewer = TrimTo(splits, limits, limits.DistinctValuesInAll, values => values.Count());
-        return TrimTo(
-            fewer,
-            limits,
-            limits.ValueCharactersInAll,
-            values => values.Sum(value => (long)value.Value.Length)
+        return TrimTo(fewer, limits, limits.ValueCharactersInAll, values =>
+            values.Sum(value => (long)value.Value.Length)
         );
     }
 

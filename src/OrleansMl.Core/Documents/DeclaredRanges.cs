@@ -50,14 +50,12 @@ public static class DeclaredRanges
     }
 
     private static IReadOnlyList<PropertyInfo> Of(Type type) =>
-        Properties.GetOrAdd(
-            type,
-            static type =>
-                [
-                    .. type.GetProperties(BindingFlags.Instance | BindingFlags.Public)
-                        .Where(property => property.CanWrite)
-                        .OrderBy(property => property.MetadataToken),
-                ]
+        Properties.GetOrAdd(type, static type =>
+            [
+                .. type.GetProperties(BindingFlags.Instance | BindingFlags.Public)
+                    .Where(property => property.CanWrite)
+                    .OrderBy(property => property.MetadataToken),
+            ]
         );
 
     private static string? Problem(PropertyInfo property, object? value)

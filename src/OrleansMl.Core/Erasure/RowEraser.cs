@@ -62,10 +62,8 @@ public sealed class RowEraser(ErasedValues values, IReadOnlyList<DatasetColumn> 
         var kept =
             alsoRemoves is null && !removed.Contains(true)
                 ? batch
-                : BatchRows.Where(
-                    batch,
-                    schema,
-                    row => !removed[row] && alsoRemoves?.Invoke(row) != true
+                : BatchRows.Where(batch, schema, row =>
+                    !removed[row] && alsoRemoves?.Invoke(row) != true
                 );
         RemovedRows += batch.Rows - kept.Rows;
 

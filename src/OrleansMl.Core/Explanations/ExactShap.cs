@@ -121,9 +121,8 @@ public static class ExactShap
             for (var bit = 1; bit < table.Features.Count; bit <<= 1)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var inputs = table.Compose(
-                    rows.Length,
-                    (row, column) => rows[(column & bit) == 0 ? row : (row + 1) % rows.Length]
+                var inputs = table.Compose(rows.Length, (row, column) =>
+                    rows[(column & bit) == 0 ? row : (row + 1) % rows.Length]
                 );
                 if (!TryAddBit(players, bit, own, Run(encoder, inputs, rows.Length)))
                     return null;

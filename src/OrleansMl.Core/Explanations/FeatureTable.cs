@@ -63,14 +63,12 @@ public sealed class FeatureTable
             );
         return
         [
-            .. first.Zip(
-                second,
-                (a, b) =>
-                    a with
-                    {
-                        Shape = [a.Shape[0] + b.Shape[0], .. a.Shape.Skip(1)],
-                        Data = (byte[])[.. a.Data.Span, .. b.Data.Span],
-                    }
+            .. first.Zip(second, (a, b) =>
+                a with
+                {
+                    Shape = [a.Shape[0] + b.Shape[0], .. a.Shape.Skip(1)],
+                    Data = (byte[])[.. a.Data.Span, .. b.Data.Span],
+                }
             ),
         ];
 

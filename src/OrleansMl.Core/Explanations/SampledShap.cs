@@ -33,11 +33,8 @@ public sealed class SampledShap(
             .. problem.Rows.Select(
                 (row, i) =>
                     Attribution
-                        .ShapleyAsync(
-                            problem.Table.Features.Count,
-                            orders,
-                            seed + i,
-                            masks => new(ValuesOf(row, elements[i], masks))
+                        .ShapleyAsync(problem.Table.Features.Count, orders, seed + i, masks =>
+                            new(ValuesOf(row, elements[i], masks))
                         )
                         .AsTask()
                         .GetAwaiter()
@@ -61,12 +58,10 @@ public sealed class SampledShap(
         for (var start = 0; start < total; start += batchRows)
         {
             var first = start;
-            var inputs = problem.Table.Compose(
-                Math.Min(batchRows, total - first),
-                (i, feature) =>
-                    masks[(first + i) / background.Length][feature]
-                        ? row
-                        : background[(first + i) % background.Length]
+            var inputs = problem.Table.Compose(Math.Min(batchRows, total - first), (i, feature) =>
+                masks[(first + i) / background.Length][feature]
+                    ? row
+                    : background[(first + i) % background.Length]
             );
             foreach (var (i, output) in predict(inputs).Index())
                 values[(first + i) / background.Length] += output[element] / background.Length;

@@ -25,10 +25,8 @@ public static class DenseNetworks
         double[] limits =
         [
             .. plan
-                .Inputs.Zip(
-                    scaling,
-                    static (input, s) =>
-                        Repeat(PlausibleRanges.LimitOf(input.Transform) ?? 0, s!.Value.Scale.Length)
+                .Inputs.Zip(scaling, static (input, s) =>
+                    Repeat(PlausibleRanges.LimitOf(input.Transform) ?? 0, s!.Value.Scale.Length)
                 )
                 .SelectMany(static limit => limit),
         ];

@@ -130,8 +130,10 @@ public sealed class StepValues
                 $"parameters: a parameter's default must be a literal value, got a reference to '{name}'."
             )
         );
-        var values =
-            usual?.EnumerateObject().ToDictionary(value => value.Name, value => value.Value) ?? [];
+        var values = usual
+            ?.EnumerateObject()
+            .ToDictionary(value => value.Name, value => value.Value)
+            ?? [];
         foreach (var (name, text) in given ?? new Dictionary<string, string>())
         {
             if (!values.TryGetValue(name, out var before))

@@ -42,8 +42,8 @@ public sealed class InferenceGraph
         try
         {
             var graph = new InferenceGraph(TrainableGraph.Read(open), outputs);
-            obstacle =
-                graph.Source.FindObstacle(graph.Tensors) ?? graph.FindBatchObstacle(signature);
+            obstacle = graph.Source.FindObstacle(graph.Tensors)
+                ?? graph.FindBatchObstacle(signature);
             return obstacle is null ? graph : null;
         }
         catch (InvalidDataException error)
@@ -70,9 +70,8 @@ public sealed class InferenceGraph
         return
             signature
                 .Inputs.Concat(
-                    signature.Outputs.IntersectBy(
-                        Outputs.Select(output => output.Name),
-                        output => output.Name
+                    signature.Outputs.IntersectBy(Outputs.Select(output => output.Name), output =>
+                        output.Name
                     )
                 )
                 .FirstOrDefault(tensor => tensor.Shape is not [< 0, ..])

@@ -98,8 +98,8 @@ public sealed class TrainableGraph
             return obstacles.Contains(value: null) ? null : obstacles.First();
 
         return Model
-                .Graph.Node.Select(GraphSupport.FindObstacle)
-                .FirstOrDefault(found => found is not null)
+            .Graph.Node.Select(GraphSupport.FindObstacle)
+            .FirstOrDefault(found => found is not null)
             ?? "it has no floating-point output";
     }
 
@@ -136,9 +136,8 @@ public sealed class TrainableGraph
             + Model
                 .Graph.Initializer.Where(tensor => StoredData.Of(tensor) is not null)
                 .Sum(tensor =>
-                    tensor.Dims.Aggregate(
-                        (double)tensor.Type().Size(),
-                        (product, size) => product * size
+                    tensor.Dims.Aggregate((double)tensor.Type().Size(), (product, size) =>
+                        product * size
                     )
                 );
         return bytes > MaxFileBytes

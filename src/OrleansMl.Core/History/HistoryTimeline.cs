@@ -183,9 +183,8 @@ public sealed class HistoryTimeline
                 Unit = HistoryUnit.Count,
                 Values =
                 [
-                    .. steps.Zip(
-                        _seconds,
-                        (values, seconds) => values?.Total(field) ?? 0 * seconds
+                    .. steps.Zip(_seconds, (values, seconds) =>
+                        values?.Total(field) ?? 0 * seconds
                     ),
                 ],
                 Overall = overall.Total(field) ?? 0,

@@ -153,12 +153,10 @@ internal sealed class ColumnCheck
 
         var lowest = _history.Sorted[0];
         var highest = _history.Sorted[^1];
-        var far = Array.FindAll(
-            _sorted,
-            value =>
-                value < lowest - _history.Range
-                || value > highest + _history.Range
-                || IsConventional(value)
+        var far = Array.FindAll(_sorted, value =>
+            value < lowest - _history.Range
+            || value > highest + _history.Range
+            || IsConventional(value)
         );
         if (far.Length == 0)
             return null;
@@ -214,14 +212,12 @@ internal sealed class ColumnCheck
             );
 
         // Renaming is sudden. Categories that fade out while others arrive are natural turnover.
-        var gone = Array.FindAll(
-            _history.SteadyCategories,
-            code =>
-                block.Shape[code] == 0
-                && Math.Pow(
-                    1 - Math.Min(_history.FractionOf(code), previous.Shape[code]),
-                    _sorted.Length
-                ) < TwoSampleTests.FalseAlarmRate
+        var gone = Array.FindAll(_history.SteadyCategories, code =>
+            block.Shape[code] == 0
+            && Math.Pow(
+                1 - Math.Min(_history.FractionOf(code), previous.Shape[code]),
+                _sorted.Length
+            ) < TwoSampleTests.FalseAlarmRate
         );
         var lost = gone.Sum(code => _history.FractionOf(code));
         var minLost = _history.Distinct.Length > ManyCategories ? 0.5 : MinRenamed;

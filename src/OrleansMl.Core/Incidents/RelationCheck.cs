@@ -26,8 +26,7 @@ internal sealed class RelationCheck(
             if (incidents.Exists(incident => incident.Columns.Contains(change.Columns[0])))
                 continue;
 
-            var explained =
-                FindSwap(change)
+            var explained = FindSwap(change)
                 ?? FindInversion(
                     change.Columns[0],
                     broken,

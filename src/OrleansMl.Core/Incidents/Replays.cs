@@ -11,12 +11,8 @@ internal static class Replays
         {
             // The same numbers in each column, because columns that fail together fail in the same rows.
             var random = new SplitMix64(0);
-            rows[column] = Array.ConvertAll(
-                rows[column],
-                value =>
-                    random.NextDouble() is var draw && double.IsNaN(value)
-                        ? value
-                        : change(value, draw)
+            rows[column] = Array.ConvertAll(rows[column], value =>
+                random.NextDouble() is var draw && double.IsNaN(value) ? value : change(value, draw)
             );
         };
 
@@ -25,14 +21,11 @@ internal static class Replays
 
     /// <summary>Gives each value the one that has its rank in a block. Categories have no order, so theirs is random.</summary>
     public static Action<double[][]> Match(int column, ColumnHistory history, double[] sorted) =>
-        Map(
-            column,
-            (value, draw) =>
-            {
-                var rank = history.Column.IsCategory ? draw : history.RankOf(value, draw);
-                return sorted[Math.Min(sorted.Length - 1, (int)(rank * sorted.Length))];
-            }
-        );
+        Map(column, (value, draw) =>
+        {
+            var rank = history.Column.IsCategory ? draw : history.RankOf(value, draw);
+            return sorted[Math.Min(sorted.Length - 1, (int)(rank * sorted.Length))];
+        });
 
     public static Action<double[][]> Swap(int first, int second) =>
         rows =>

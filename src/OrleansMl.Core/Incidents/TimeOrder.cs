@@ -68,11 +68,9 @@ internal static class TimeOrder
 
     private static double[] CenteredRanks(double[] values, double[] sorted)
     {
-        var ranks = Array.ConvertAll(
-            values,
-            value =>
-                (double)OrderStatistics.CountAtMost(sorted, value)
-                + OrderStatistics.CountBelow(sorted, value)
+        var ranks = Array.ConvertAll(values, value =>
+            (double)OrderStatistics.CountAtMost(sorted, value)
+            + OrderStatistics.CountBelow(sorted, value)
         );
         TensorPrimitives.Subtract(ranks, ranks.Average(), ranks);
         return ranks;

@@ -200,9 +200,8 @@ internal sealed class UnitChange
         {
             // Live values have passed through 32-bit floats.
             if (
-                Array.TrueForAll(
-                    values,
-                    value => (float)Math.Round(value, decimals) == (float)value
+                Array.TrueForAll(values, value =>
+                    (float)Math.Round(value, decimals) == (float)value
                 )
             )
                 return 0.5 * Math.Pow(10, -decimals);

@@ -369,8 +369,8 @@ internal sealed class KeyRowReader
 
     private static string ReadKey(ref Utf8JsonReader reader, string name)
     {
-        var key =
-            EventKeys.Read(ref reader) ?? throw Mismatch(name, "a string or a number", ref reader);
+        var key = EventKeys.Read(ref reader)
+            ?? throw Mismatch(name, "a string or a number", ref reader);
         EventChecks.Text(key, 1, name);
         return key;
     }

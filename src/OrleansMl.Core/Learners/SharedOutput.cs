@@ -71,8 +71,8 @@ internal sealed class SharedOutput
                 ?? throw Unsupported(version, "a class without probabilities");
         _label = isNumber ? null : output.Name;
         _labelValues = signature.ClassValues is { Count: 2 } values ? values : _classes;
-        _positive =
-            output.Threshold?.PositiveIndex ?? (signature.PositiveClass == _classes[0] ? 0 : 1);
+        _positive = output.Threshold?.PositiveIndex
+            ?? (signature.PositiveClass == _classes[0] ? 0 : 1);
         _threshold = output.Threshold?.Value ?? _threshold;
     }
 
@@ -201,9 +201,8 @@ internal sealed class SharedOutput
 
     private byte[] WriteLabels(InferenceTensor tensor, double[] probabilities)
     {
-        var classes = Array.ConvertAll(
-            probabilities,
-            probability => probability > _threshold ? _positive : 1 - _positive
+        var classes = Array.ConvertAll(probabilities, probability =>
+            probability > _threshold ? _positive : 1 - _positive
         );
         if (tensor.Datatype == "BYTES")
             return TensorValues.OfTexts(classes.Select(index => _labelValues[index]));

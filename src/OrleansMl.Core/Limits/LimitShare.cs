@@ -64,8 +64,7 @@ internal sealed class LimitShare
             var mine = perSecond * lease.Part;
             // A capacity below one would never admit anything.
             var room = Math.Max(1, BurstOf(perSecond, burst) * lease.Part);
-            var level =
-                left
+            var level = left
                 ?? (
                     before is null ? mine * idleSeconds
                     : before.Part <= 0 ? 0

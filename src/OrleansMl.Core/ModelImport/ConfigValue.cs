@@ -48,9 +48,9 @@ internal readonly record struct ConfigValue(string File, string Path, JsonElemen
         var file = File;
         var path = Path;
         return As(JsonValueKind.Array, "a list")
-                ?.EnumerateArray()
-                .Select((item, i) => new ConfigValue(file, $"{path}[{i}]", item))
-                .ToList()
+            ?.EnumerateArray()
+            .Select((item, i) => new ConfigValue(file, $"{path}[{i}]", item))
+            .ToList()
             ?? [];
     }
 
@@ -59,14 +59,14 @@ internal readonly record struct ConfigValue(string File, string Path, JsonElemen
         var file = File;
         var path = Path;
         return As(JsonValueKind.Object, "an object")
-                ?.EnumerateObject()
-                .Select(entry =>
-                    (
-                        entry.Name,
-                        new ConfigValue(file, $"{path}.{entry.Name}".TrimStart('.'), entry.Value)
-                    )
+            ?.EnumerateObject()
+            .Select(entry =>
+                (
+                    entry.Name,
+                    new ConfigValue(file, $"{path}.{entry.Name}".TrimStart('.'), entry.Value)
                 )
-                .ToList()
+            )
+            .ToList()
             ?? [];
     }
 

@@ -16,8 +16,7 @@ internal static class ImageWrapping
         List<string> notes
     )
     {
-        var settings =
-            files.Settings.Image
+        var settings = files.Settings.Image
             ?? ImageProcessorConfig.Read(files.Json(ImageProcessorConfig.File));
         if (SegmenterWrapping.Applies(files))
             settings = settings with { Resize = null, Stretch = null };
@@ -48,8 +47,7 @@ internal static class ImageWrapping
             );
 
         var isFloat = input.Type().IsFloat();
-        var scale =
-            settings.Scale
+        var scale = settings.Scale
             ?? (!isFloat || mean.Concat(std).Any(value => value > 1) ? 1 : 1.0 / byte.MaxValue);
         if (
             !isFloat

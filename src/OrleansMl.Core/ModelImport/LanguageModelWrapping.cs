@@ -53,8 +53,9 @@ internal static class LanguageModelWrapping
         notes.Add($"'{Output}' scores each token of the vocabulary as the continuation of a text.");
 
         var configured = files.Model["eos_token_id"];
-        var endId =
-            (files.SpecialToken("eos") is { } token ? text.CreateTokenizer().IdOf(token) : null)
+        var endId = (
+            files.SpecialToken("eos") is { } token ? text.CreateTokenizer().IdOf(token) : null
+        )
             ?? (
                 configured.Kind is JsonValueKind.Array
                     ? configured.Items().Select(id => id.Integer()).FirstOrDefault()
@@ -68,8 +69,7 @@ internal static class LanguageModelWrapping
     private static ChatTemplate? FindChatTemplate(ModelConfiguration files, List<string> notes)
     {
         var configured = files.Json("tokenizer_config.json")["chat_template"];
-        var source =
-            files.Text(ModelConfiguration.ChatTemplateName)
+        var source = files.Text(ModelConfiguration.ChatTemplateName)
             ?? (
                 configured.Kind is JsonValueKind.Array
                     ? configured

@@ -123,8 +123,7 @@ internal sealed class OutputWrapping(
     private void AddPooled(InferenceTensor result)
     {
         var stated = _settings.Pooling ?? _modules.ReadPooling();
-        var mode =
-            stated
+        var mode = stated
             ?? (files.Model["model_type"].Text() is "vit" or "deit" or "dinov2" ? "cls" : "mean");
         if (stated is null)
             notes.Add(

@@ -78,13 +78,13 @@ internal static class SegmenterWrapping
             );
 
         return results
-                .Where(result =>
-                    input.Preprocessing is ImageInput
-                    && result is { Datatype: "FP16" or "FP32" or "FP64", Shape: [1, _, _, _] }
-                    && result.Name == (files.Settings.Output ?? result.Name)
-                )
-                .OrderBy(result => result.Name != "logits")
-                .FirstOrDefault()
+            .Where(result =>
+                input.Preprocessing is ImageInput
+                && result is { Datatype: "FP16" or "FP32" or "FP64", Shape: [1, _, _, _] }
+                && result.Name == (files.Settings.Output ?? result.Name)
+            )
+            .OrderBy(result => result.Name != "logits")
+            .FirstOrDefault()
             ?? throw new InvalidInputException(
                 $"Segmentation needs a graph that takes an image and returns scores of the shape [batch, classes, height, width], but this one returns {OutputSelector.Describe(results)}."
             );

@@ -24,8 +24,7 @@ internal sealed record TextPadding(int PadId, int? Length, bool IsHarmless)
     )
     {
         var stated = ConfigValue.Parse("tokenizer.json", file["padding"]?.ToJsonString());
-        var ofTokenizer =
-            (files.SpecialToken("pad") is { } pad ? tokenizer.IdOf(pad) : null)
+        var ofTokenizer = (files.SpecialToken("pad") is { } pad ? tokenizer.IdOf(pad) : null)
             ?? stated["pad_id"].Integer();
         var ofGraph = FindGraphPadId(files, tokenizer);
 
@@ -41,8 +40,7 @@ internal sealed record TextPadding(int PadId, int? Length, bool IsHarmless)
         length ??= FindLength(files, stated, limit, isHarmless);
         var padId = isHarmless && !files.IsSiglip ? masked : read;
 
-        var side =
-            files.Json("tokenizer_config.json")["padding_side"].Text()
+        var side = files.Json("tokenizer_config.json")["padding_side"].Text()
             ?? stated["direction"].Text();
         if (length is { } all && side is ("left" or "Left") && probe.IsChangedBySide(all, padId))
             throw new InvalidInputException(

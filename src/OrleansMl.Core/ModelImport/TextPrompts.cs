@@ -87,8 +87,7 @@ internal sealed class TextPrompts(ModelConfiguration files, TextTokenizer tokeni
         if (name is null or "none")
             return null;
 
-        var prompt =
-            _config["prompts"][name].Text()
+        var prompt = _config["prompts"][name].Text()
             ?? throw new InvalidInputException(
                 $"text.prompt_name: expected one of {string.Join(", ", Listed.Select(listed => listed.Name).Append("none"))}, got '{name}'. For a prompt that {_config.File} does not list, set text.prompt."
             );

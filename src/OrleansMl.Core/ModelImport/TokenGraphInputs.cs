@@ -14,8 +14,8 @@ internal sealed record TokenGraphInputs(
     /// <exception cref="InvalidInputException">The graph has an input whose role is unknown.</exception>
     public static TokenGraphInputs Of(GraphWrapper graph, TextSettings settings)
     {
-        var ids =
-            Find(graph, settings.Ids, "input_ids") ?? (graph.Inputs is [var only] ? only : null);
+        var ids = Find(graph, settings.Ids, "input_ids")
+            ?? (graph.Inputs is [var only] ? only : null);
         var mask = Find(graph, settings.Mask, "attention_mask", "input_mask");
         var types = Find(graph, settings.TypeIds, "token_type_ids", "segment_ids");
         var positions = mask is null ? null : Find(graph, given: null, "position_ids");

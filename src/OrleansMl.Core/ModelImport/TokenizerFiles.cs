@@ -99,8 +99,7 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
 
     private string FromVocabulary()
     {
-        var lines =
-            files.Text("vocab.txt")
+        var lines = files.Text("vocab.txt")
             ?? throw new InvalidInputException(
                 $"The model takes token IDs, but has neither tokenizer.json nor vocab.txt. Import the folder that contains one of them. {Advice}"
             );
@@ -126,8 +125,7 @@ internal sealed class TokenizerFiles(ModelConfiguration files, List<string> note
             files.SpecialToken("pad") ?? (isMPNet ? "<pad>" : "[PAD]"),
             files.SpecialToken("mask") ?? (isMPNet ? "<mask>" : "[MASK]"),
         ];
-        var lowercase =
-            Lowercase
+        var lowercase = Lowercase
             ?? !vocab.Keys.Any(token =>
                 token is not ['[' or '<', ..] && token.Any(char.IsAsciiLetterUpper)
             );

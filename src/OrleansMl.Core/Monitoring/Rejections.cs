@@ -95,8 +95,7 @@ public static class Rejections
     {
         var own = window with { Features = [], Sample = null };
         var pooled = state.Requests is { } earlier ? WatchCounts.Add(earlier, own) : own;
-        var since =
-            state.RejectedSince
+        var since = state.RejectedSince
             ?? (window.Rejections is null ? null : profile.BeginOf(window.Window));
         var counts = pooled.Rejections ?? [];
         var requests = pooled.Calls + counts.Sum(count => count.Requests);
@@ -140,8 +139,7 @@ public static class Rejections
                 count.Requests >= count.Rows
                     ? Invariant($"{count.Requests:N0} of {requests:N0} requests")
                     : Invariant($"{count.Rows:N0} of {rows:N0} rows");
-            var alert =
-                Find(count)
+            var alert = Find(count)
                 ?? DiagnosedAlerts.Create(
                     profile.Version,
                     AlertKinds.Rejections,

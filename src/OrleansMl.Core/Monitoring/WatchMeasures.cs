@@ -85,9 +85,8 @@ public static class WatchMeasures
             Rejections = counts.Rejections,
             Features =
             [
-                .. profile.Features.Zip(
-                    counts.Features,
-                    (feature, count) => Report(feature, count, counts.Rows, histograms)
+                .. profile.Features.Zip(counts.Features, (feature, count) =>
+                    Report(feature, count, counts.Rows, histograms)
                 ),
             ],
         };

@@ -21,9 +21,8 @@ public sealed record FilePiece(long Length, Action<Stream> Write)
         new(length, stream => Copy(source, offset, length, stream));
 
     public static FilePiece Join(params FilePiece[] pieces) =>
-        new(
-            pieces.Sum(piece => piece.Length),
-            stream => Array.ForEach(pieces, piece => piece.Write(stream))
+        new(pieces.Sum(piece => piece.Length), stream =>
+            Array.ForEach(pieces, piece => piece.Write(stream))
         );
 
     /// <summary>Returns these bytes as a field of the enclosing message.</summary>

@@ -66,12 +66,9 @@ public static class StrictText
     /// <summary>Decodes text for which the user has no option <c>encoding</c>, such as a configuration.</summary>
     /// <param name="name">The text's name, for messages.</param>
     public static string Decode(ReadOnlySpan<byte> bytes, string name) =>
-        Decode(
-            bytes,
-            name,
-            option: null,
-            problem => new InvalidInputException($"{problem}. Save it as UTF-8.")
-        );
+        Decode(bytes, name, option: null, problem => new InvalidInputException(
+            $"{problem}. Save it as UTF-8."
+        ));
 
     /// <summary>Decodes text for which the user has the option <c>encoding</c>.</summary>
     public static string Decode(ReadOnlySpan<byte> bytes, string name, string? option) =>

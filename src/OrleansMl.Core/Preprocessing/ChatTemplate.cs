@@ -199,14 +199,11 @@ public sealed record ChatTemplate(string Source, IReadOnlyDictionary<string, str
         scope["raise_exception"] = object? (TemplateArguments arguments) =>
             throw new FormatException(TemplateValues.ToText(arguments.Get(0)).TrimEnd('.'));
         scope[DateFunction] = object? (TemplateArguments arguments) =>
-            FixedDate.Aggregate(
-                TemplateValues.ToText(arguments.Get(0)),
-                (text, part) =>
-                {
-                    scope.Spend((long)text.Length * part.Text.Length);
-                    return text.Replace(part.Code, part.Text, StringComparison.Ordinal);
-                }
-            );
+            FixedDate.Aggregate(TemplateValues.ToText(arguments.Get(0)), (text, part) =>
+            {
+                scope.Spend((long)text.Length * part.Text.Length);
+                return text.Replace(part.Code, part.Text, StringComparison.Ordinal);
+            });
         scope["range"] = object? (TemplateArguments arguments) =>
         {
             var (start, stop) = arguments.Positional is [var only]

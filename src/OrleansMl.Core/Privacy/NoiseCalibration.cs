@@ -77,9 +77,8 @@ public static class NoiseCalibration
         while (points.Count < MaxGuesses)
         {
             var guess = Interpolate(points, epsilon);
-            var (low, high) = Bisect(
-                start,
-                noise => noise >= enough || (noise > tooLow && noise >= guess)
+            var (low, high) = Bisect(start, noise =>
+                noise >= enough || (noise > tooLow && noise >= guess)
             );
             if (high < enough)
                 Suffices(high);

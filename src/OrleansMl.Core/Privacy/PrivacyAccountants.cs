@@ -29,9 +29,8 @@ public static class PrivacyAccountants
     public static IPrivacyAccountant Create(string name, IEnumerable<PrivacyCharge> charges)
     {
         ArgumentNullException.ThrowIfNull(charges);
-        return charges.Aggregate(
-            Create(name),
-            static (sum, charge) => sum.Add(charge.Noise, charge.Rate, charge.Rounds)
+        return charges.Aggregate(Create(name), static (sum, charge) =>
+            sum.Add(charge.Noise, charge.Rate, charge.Rounds)
         );
     }
 
@@ -54,10 +53,8 @@ public static class PrivacyAccountants
             return Create(name, charges).Epsilon(delta);
 
         var mixture = charges
-            .Aggregate(
-                RdpAccountant.Empty,
-                static (sum, c) =>
-                    sum.AddMixture(c.Noise, c.Rate, c.Rounds, c.UnamplifiedProbability)
+            .Aggregate(RdpAccountant.Empty, static (sum, c) =>
+                sum.AddMixture(c.Noise, c.Rate, c.Rounds, c.UnamplifiedProbability)
             )
             .Epsilon(delta);
 

@@ -103,27 +103,21 @@ internal sealed class PrivacyLossSum
         var losses = new double[Grid];
         var width = Math.Exp(step) - 1;
         double cut = 0;
-        round.Visit(
-            _added ? 0 : 1,
-            Places,
-            (ratio, share) =>
+        round.Visit(_added ? 0 : 1, Places, (ratio, share) =>
+        {
+            var probability = Math.Exp(_added ? share : share + ratio);
+            var loss = _added ? -ratio : ratio;
+            var place = Math.Floor(loss / step);
+            if (Math.Abs(place) >= Grid - 1)
             {
-                var probability = Math.Exp(_added ? share : share + ratio);
-                var loss = _added ? -ratio : ratio;
-                var place = Math.Floor(loss / step);
-                if (Math.Abs(place) >= Grid - 1)
-                {
-                    cut += probability;
-                    return;
-                }
-                var upper =
-                    Math.Exp((place + 1) * step - loss)
-                    * (Math.Exp(loss - place * step) - 1)
-                    / width;
-                losses[Wrap((long)place)] += (1 - upper) * probability;
-                losses[Wrap((long)place + 1)] += upper * probability;
+                cut += probability;
+                return;
             }
-        );
+            var upper =
+                Math.Exp((place + 1) * step - loss) * (Math.Exp(loss - place * step) - 1) / width;
+            losses[Wrap((long)place)] += (1 - upper) * probability;
+            losses[Wrap((long)place + 1)] += upper * probability;
+        });
         return (losses, cut);
     }
 

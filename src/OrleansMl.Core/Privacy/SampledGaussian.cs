@@ -52,21 +52,17 @@ internal readonly record struct SampledGaussian(double Noise, double Rate)
             return power * (power - 1) / (2 * Noise * Noise);
         double largest = double.NegativeInfinity;
         double sum = 0;
-        Visit(
-            power,
-            0,
-            (loss, share) =>
+        Visit(power, 0, (loss, share) =>
+        {
+            var term = power * loss + share;
+            if (term > largest)
             {
-                var term = power * loss + share;
-                if (term > largest)
-                {
-                    sum = sum * Math.Exp(largest - term) + 1;
-                    largest = term;
-                }
-                else
-                    sum += Math.Exp(term - largest);
+                sum = sum * Math.Exp(largest - term) + 1;
+                largest = term;
             }
-        );
+            else
+                sum += Math.Exp(term - largest);
+        });
         return largest + Math.Log(sum);
     }
 

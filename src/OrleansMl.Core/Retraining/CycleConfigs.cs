@@ -59,12 +59,10 @@ public static class CycleConfigs
             TrainingConfigParser.TryParse(first, out var config, out _)
             && config.StartFrom is { } start
             && start.Model.Split('@')[0] != model;
-        var root = Keep(
-            Read(first),
-            key =>
-                !RemovedKeys.Contains(key)
-                && (key != "start_from" || isFineTuned)
-                && (key != "cross_validation" || !refits)
+        var root = Keep(Read(first), key =>
+            !RemovedKeys.Contains(key)
+            && (key != "start_from" || isFineTuned)
+            && (key != "cross_validation" || !refits)
         );
         return refits
             ? Write(root, champion, rows, ("refit", Word("true")))
@@ -75,9 +73,8 @@ public static class CycleConfigs
     /// <param name="start">The version to which the new rows are added; null to train from scratch.</param>
     public static string OfEvents(TopicTask champion, DatasetVersionId rows, ModelVersionId? start)
     {
-        var root = Keep(
-            Read(champion.Config.Source),
-            key => key is not ("name" or "promotion" or "start_from" or "rows")
+        var root = Keep(Read(champion.Config.Source), key =>
+            key is not ("name" or "promotion" or "start_from" or "rows")
         );
         (string, DocumentNode)[] update = [("start_from", Text($"{start}")), ("rows", Word("new"))];
         return Write(
@@ -128,10 +125,8 @@ public static class CycleConfigs
         IEnumerable<(string Key, DocumentNode Value)> entries
     ) =>
         DocumentWriter.Write(
-            entries.Aggregate(
-                root,
-                (document, entry) =>
-                    (MappingNode)DocumentWriter.Put(document, entry.Key, entry.Value)
+            entries.Aggregate(root, (document, entry) =>
+                (MappingNode)DocumentWriter.Put(document, entry.Key, entry.Value)
             )
         );
 

@@ -42,9 +42,8 @@ public static class OutcomeColumns
             );
         return
         [
-            .. columns.UnionBy(
-                kept.Select(name => Create(name, ColumnKind.Text)),
-                column => column.Name
+            .. columns.UnionBy(kept.Select(name => Create(name, ColumnKind.Text)), column =>
+                column.Name
             ),
             Id,
             Row,

@@ -118,8 +118,11 @@ public sealed class OutcomeScreen(
         if (!task.IsClassifier)
             return Math.Pow((predicted.Number - row.Truth!.Value.AsNumber()) ?? 0, 2);
 
-        var probability =
-            predicted.Probabilities?.GetValueOrDefault(task.SpellLabel(row)!, predicted.Rest) ?? 0;
+        var probability = predicted.Probabilities?.GetValueOrDefault(
+            task.SpellLabel(row)!,
+            predicted.Rest
+        )
+            ?? 0;
         return Math.Min(MaxLogLoss, ClassificationEvaluator.LogLossOf(probability));
     }
 
@@ -141,9 +144,8 @@ public sealed class OutcomeScreen(
         if (Pool(faulty) > HighLoss * usual)
         {
             var limit = Math.Sqrt(faulty * sound);
-            var evidence = Array.ConvertAll(
-                _losses,
-                loss => Math.Min(loss, faulty + sound) - limit
+            var evidence = Array.ConvertAll(_losses, loss =>
+                Math.Min(loss, faulty + sound) - limit
             );
             end += RowRuns.CountLeading(evidence.Skip(end).Take(length));
             start -= RowRuns.CountLeading(evidence.Take(start).Reverse().Take(length));

@@ -26,15 +26,13 @@ internal static class ProbabilityScaling
         ];
         var examples = rows.Select(row =>
                 (
-                    Logs: Array.ConvertAll(
-                        classes,
-                        name =>
-                            Math.Log(
-                                Math.Max(
-                                    row.Predicted.Probabilities?.GetValueOrDefault(name) ?? 0,
-                                    MinProbability
-                                )
+                    Logs: Array.ConvertAll(classes, name =>
+                        Math.Log(
+                            Math.Max(
+                                row.Predicted.Probabilities?.GetValueOrDefault(name) ?? 0,
+                                MinProbability
                             )
+                        )
                     ),
                     Class: Array.IndexOf(classes, row.Predicted.MatchClass(row.Label))
                 )

@@ -43,11 +43,10 @@ public static class TensorFile
             throw new InvalidDataException(
                 $"The tensor file has {bytes.Length} bytes but declares a header of {length} bytes."
             );
-        var entries =
-            JsonSerializer.Deserialize<Entry[]>(
-                bytes.Span.Slice(sizeof(uint), (int)length),
-                ContractsJson.Options
-            ) ?? [];
+        var entries = JsonSerializer.Deserialize<Entry[]>(
+            bytes.Span.Slice(sizeof(uint), (int)length),
+            ContractsJson.Options
+        ) ?? [];
         var at = sizeof(uint) + (int)length;
         if (entries.Sum(entry => (long)entry.Bytes) != bytes.Length - at)
             throw new InvalidDataException(

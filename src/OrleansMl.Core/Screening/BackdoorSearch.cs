@@ -63,9 +63,8 @@ public sealed class BackdoorSearch
     private List<(PixelRule Rule, int[] Rows)> FindTriggers(int label)
     {
         var members = Array.FindAll(_all, row => _images.Labels[row] == label);
-        var others = Array.FindAll(
-            _all,
-            row => _images.Labels[row] != label && _clusters.IsForeign(row, label)
+        var others = Array.FindAll(_all, row =>
+            _images.Labels[row] != label && _clusters.IsForeign(row, label)
         );
         List<(PixelRule Rule, int[] Rows)> found = [];
         foreach (var shift in (int[])[0, CoarseShift])

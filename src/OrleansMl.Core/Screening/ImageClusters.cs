@@ -59,19 +59,16 @@ internal sealed class ImageClusters
             totals[images.Labels[row]]++;
         }
 
-        _isForeign = Array.ConvertAll(
-            counts,
-            byClass =>
-            {
-                var size = byClass.Sum();
-                return byClass
-                    .Select(
-                        (count, label) =>
-                            count < size * Math.Min(MaxForeignFraction, 0.75 * totals[label] / rows)
-                    )
-                    .ToArray();
-            }
-        );
+        _isForeign = Array.ConvertAll(counts, byClass =>
+        {
+            var size = byClass.Sum();
+            return byClass
+                .Select(
+                    (count, label) =>
+                        count < size * Math.Min(MaxForeignFraction, 0.75 * totals[label] / rows)
+                )
+                .ToArray();
+        });
     }
 
     /// <summary>Returns whether images like this row's rarely have a label.</summary>

@@ -42,9 +42,8 @@ public sealed class LabelNoiseModel
         _logs =
         [
             .. predictions.Select(values =>
-                Array.ConvertAll(
-                    values,
-                    value => MathF.Log(value > MinProbability ? value : MinProbability)
+                Array.ConvertAll(values, value =>
+                    MathF.Log(value > MinProbability ? value : MinProbability)
                 )
             ),
         ];
@@ -55,9 +54,8 @@ public sealed class LabelNoiseModel
         var counts = new int[classes];
         foreach (var row in rows)
             counts[labels[row]]++;
-        _logPrior = Array.ConvertAll(
-            counts,
-            count => MathF.Log((count + 0.5f) / (rows.Length + (0.5f * classes)))
+        _logPrior = Array.ConvertAll(counts, count =>
+            MathF.Log((count + 0.5f) / (rows.Length + (0.5f * classes)))
         );
     }
 

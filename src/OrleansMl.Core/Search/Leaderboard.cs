@@ -154,12 +154,10 @@ public sealed class Leaderboard
         var choices = trial.Values.Where(pair =>
             !double.TryParse(pair.Value, CultureInfo.InvariantCulture, out _)
         );
-        return _families.GetOrAdd(
-            string.Join('\n', choices),
-            key =>
-                TrainingConfigParser.TryParse(space.Write(trial.Values), out var config, out _)
-                    ? ModelFamily.Of(config)
-                    : "invalid configuration"
+        return _families.GetOrAdd(string.Join('\n', choices), key =>
+            TrainingConfigParser.TryParse(space.Write(trial.Values), out var config, out _)
+                ? ModelFamily.Of(config)
+                : "invalid configuration"
         );
     }
 

@@ -24,8 +24,7 @@ public sealed record SearchConstraints(double? Milliseconds, double? Bytes)
             if (text.StartsWith("latency", StringComparison.Ordinal))
                 milliseconds = double.Parse(value[..^"ms".Length], CultureInfo.InvariantCulture);
             else
-                bytes =
-                    ByteSize.Parse(value)
+                bytes = ByteSize.Parse(value)
                     ?? throw new InvalidInputException(
                         $"constraints: expected a size such as 10MB, got '{value}'."
                     );

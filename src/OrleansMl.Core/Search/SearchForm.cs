@@ -19,8 +19,7 @@ public static class SearchForm
         IReadOnlyList<EncoderFile>? encoders = null
     )
     {
-        var search =
-            Read(yaml, out var errors)
+        var search = Read(yaml, out var errors)
             ?? throw DocumentError.ToException("search definition", errors);
         var spaces = SearchSubject.SpacesOf(
             search with

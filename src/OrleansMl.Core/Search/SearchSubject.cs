@@ -74,10 +74,7 @@ public static class SearchSubject
         var model = ModelOf(document, dataset);
         var spaces = SpacesOf(document, dataset, model);
         // Report an untrainable configuration before anything is queued.
-        var config = ConfigOf(spaces[0].Space) with
-        {
-            Encoders = document.EncoderFiles,
-        };
+        var config = ConfigOf(spaces[0].Space) with { Encoders = document.EncoderFiles };
         var plan = TrainingPlanner.Plan(config, dataset, start: start).Model;
         SearchThreshold.Check(document, plan);
         var known = MetricNames.For(config);

@@ -26,8 +26,7 @@ public sealed class AccessGrant
         Name = name;
         Unqualified = unqualified;
         Models = models;
-        _projects =
-            projects?.ToFrozenDictionary(StringComparer.Ordinal)
+        _projects = projects?.ToFrozenDictionary(StringComparer.Ordinal)
             ?? FrozenDictionary<string, Permission>.Empty;
         Everywhere = unqualified.HasFlag(Permission.Administer)
             ? unqualified

@@ -42,8 +42,7 @@ public sealed class ClusterTokens(
     )
     {
         ArgumentNullException.ThrowIfNull(claims);
-        var key =
-            keys.Active
+        var key = keys.Active
             ?? throw new UnavailableException(
                 "This silo has not loaded the cluster's keys yet; retry, or use another silo."
             );
@@ -152,8 +151,7 @@ public sealed class ClusterTokens(
         }
         if (claims is null)
             throw new AccessRefusedException("The token is malformed.");
-        var key =
-            keys.Find(claims.Key)
+        var key = keys.Find(claims.Key)
             ?? throw new AccessRefusedException(
                 "The token's signing key is no longer in use in this cluster. Request a new token with POST /api/v1/cluster-tokens."
             );

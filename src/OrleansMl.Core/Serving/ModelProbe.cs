@@ -122,9 +122,8 @@ public sealed record ModelProbe(
             var scale = Math.Pow(10, i % 3);
             List<InferenceTensor> call =
             [
-                .. session.Signature.Inputs.Zip(
-                    Inputs,
-                    (input, tensor) => values.Of(input, [.. tensor.Shape], kind, scale, rows: 1)
+                .. session.Signature.Inputs.Zip(Inputs, (input, tensor) =>
+                    values.Of(input, [.. tensor.Shape], kind, scale, rows: 1)
                 ),
             ];
             if (TryRun(session, call) is { } run)

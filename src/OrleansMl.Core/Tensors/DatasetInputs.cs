@@ -75,8 +75,7 @@ public sealed class DatasetInputs
         {
             var input = signature.Inputs[i];
             // The training column comes first, and one input's column never stands in for another input of that name.
-            var column =
-                (byInputName ? byName.GetValueOrDefault(input.Name) : null)
+            var column = (byInputName ? byName.GetValueOrDefault(input.Name) : null)
                 ?? byName.GetValueOrDefault(input.Column ?? input.Name)
                 ?? (trained.Contains(input.Name) ? null : byName.GetValueOrDefault(input.Name))
                 ?? throw new InvalidInputException(
@@ -128,10 +127,8 @@ public sealed class DatasetInputs
             .Where(column => column.First.Kind is ColumnKind.ImageFile)
             .Select(column => column.Second.Texts!)
             .ToList();
-        return SplitBySize(
-            rows,
-            maxRows,
-            row => files.Sum(keys => keys[row] is { } key ? images.LengthOf(key) : 0L)
+        return SplitBySize(rows, maxRows, row =>
+            files.Sum(keys => keys[row] is { } key ? images.LengthOf(key) : 0L)
         );
     }
 

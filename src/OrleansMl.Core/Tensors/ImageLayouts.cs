@@ -15,13 +15,12 @@ internal static class ImageLayouts
         long height = image[0],
             width = image[1],
             channels = image.Count > 2 ? image[2] : 1;
-        var last =
-            Match(declared, height, width, channels)
+        var last = Match(declared, height, width, channels)
             ?? Match(declared, height * width, channels)
             ?? Match(declared, height, width * channels)
             ?? Match(declared, height * width * channels);
-        var first =
-            Match(declared, channels, height, width) ?? Match(declared, channels, height * width);
+        var first = Match(declared, channels, height, width)
+            ?? Match(declared, channels, height * width);
 
         var isFirst = last is null || first is null ? last is null : Decide(input, channels);
         return isFirst is { } order && (order ? first : last) is { } shape ? (shape, order) : null;

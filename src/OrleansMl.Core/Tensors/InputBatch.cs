@@ -69,9 +69,8 @@ public sealed class InputBatch
         {
             Keys =
             [
-                .. (_features?.KeysOf(read.Rows) ?? []).UnionBy(
-                    kept,
-                    tensor => LookupKeys.ColumnOf(tensor.Name)
+                .. (_features?.KeysOf(read.Rows) ?? []).UnionBy(kept, tensor =>
+                    LookupKeys.ColumnOf(tensor.Name)
                 ),
             ],
         };

@@ -43,8 +43,7 @@ public sealed class OutputColumns
         for (var i = 0; i < columns.Length; i++)
         {
             var name = _signature.Outputs[i].Name;
-            var tensor =
-                outputs.FirstOrDefault(output => output.Name == name)
+            var tensor = outputs.FirstOrDefault(output => output.Name == name)
                 ?? throw new InvalidInputException(
                     $"The model did not return the output '{name}'."
                 );

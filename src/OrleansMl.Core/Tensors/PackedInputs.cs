@@ -16,15 +16,13 @@ public static class PackedInputs
 
     /// <summary>Returns the signature with one input per column; the same object if it has no packed input.</summary>
     public static ModelSignature Expand(ModelSignature signature) =>
-        Expanded.GetValue(
-            signature,
-            static packed =>
-                packed.Inputs.Any(input => input.Columns is not null)
-                    ? packed with
-                    {
-                        Inputs = [.. packed.Inputs.SelectMany(ColumnsOf)],
-                    }
-                    : packed
+        Expanded.GetValue(signature, static packed =>
+            packed.Inputs.Any(input => input.Columns is not null)
+                ? packed with
+                {
+                    Inputs = [.. packed.Inputs.SelectMany(ColumnsOf)],
+                }
+                : packed
         );
 
     /// <summary>Converts the tensors of the expanded signature, in its order, to the model's own.</summary>

@@ -106,9 +106,8 @@ public sealed class RowInputs : IDisposable
         );
         return new InputBatch(
             Mapping,
-            Array.ConvertAll(
-                _places,
-                place => place < 0 ? features.Columns[~place] : columns[place]
+            Array.ConvertAll(_places, place =>
+                place < 0 ? features.Columns[~place] : columns[place]
             ),
             features
         )

@@ -118,8 +118,7 @@ public static class TensorValidation
     )
     {
         var expected = input.Signature;
-        var size =
-            input.ElementSize
+        var size = input.ElementSize
             ?? throw Error(
                 model,
                 $"input '{tensor.Name}': datatype {tensor.Datatype} is not supported."

@@ -44,15 +44,13 @@ internal sealed record ColumnFeatures(
         else
         {
             var sorted = before.Sorted(place);
-            var ranks = Array.ConvertAll(
-                values,
-                value =>
-                    double.IsNaN(value)
-                        ? 0.5
-                        : (
-                            OrderStatistics.CountAtMost(sorted, value)
-                            + OrderStatistics.CountAtMost(sorted, Math.BitDecrement(value))
-                        ) / (2.0 * Math.Max(1, sorted.Length))
+            var ranks = Array.ConvertAll(values, value =>
+                double.IsNaN(value)
+                    ? 0.5
+                    : (
+                        OrderStatistics.CountAtMost(sorted, value)
+                        + OrderStatistics.CountAtMost(sorted, Math.BitDecrement(value))
+                    ) / (2.0 * Math.Max(1, sorted.Length))
             );
             Add(ranks);
             valueFeatureCount = aspects.Count;

@@ -68,8 +68,7 @@ internal sealed class ColumnViolations(CheckedColumn column)
         )
         {
             var at = (row * width) + i;
-            var number =
-                values.Tensors?[row]![i]
+            var number = values.Tensors?[row]![i]
                 ?? values.Vectors?[at]
                 ?? values.Pixels?[at]
                 ?? values.NumberAt(at);

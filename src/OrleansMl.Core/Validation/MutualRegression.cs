@@ -61,16 +61,13 @@ internal static class MutualRegression
     }
 
     private static double[][] Multiply(double[][] weights, double[][] aspects) =>
-        Array.ConvertAll(
-            weights,
-            row =>
-            {
-                var sums = new double[aspects[0].Length];
-                for (var i = 0; i < row.Length; i++)
-                    TensorPrimitives.MultiplyAdd<double>(aspects[i], row[i], sums, sums);
-                return sums;
-            }
-        );
+        Array.ConvertAll(weights, row =>
+        {
+            var sums = new double[aspects[0].Length];
+            for (var i = 0; i < row.Length; i++)
+                TensorPrimitives.MultiplyAdd<double>(aspects[i], row[i], sums, sums);
+            return sums;
+        });
 
     // Gauss-Jordan, in place; a positive definite matrix needs no search for pivots.
     private static double[][] Invert(double[][] matrix)

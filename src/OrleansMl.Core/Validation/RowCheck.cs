@@ -31,14 +31,12 @@ public sealed class RowCheck : IDisposable
             ConditionCheck.Require(expected, schema, expressions);
         _columns =
         [
-            .. schema.Zip(
-                statistics,
-                (column, known) =>
-                    new CheckedColumn(
-                        column,
-                        known,
-                        expected.Columns.GetValueOrDefault(column.Name) ?? new ColumnExpectation()
-                    )
+            .. schema.Zip(statistics, (column, known) =>
+                new CheckedColumn(
+                    column,
+                    known,
+                    expected.Columns.GetValueOrDefault(column.Name) ?? new ColumnExpectation()
+                )
             ),
         ];
     }

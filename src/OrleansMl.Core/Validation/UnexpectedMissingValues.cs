@@ -38,10 +38,8 @@ internal sealed record UnexpectedMissingValues(
             var step = marks.Max() - marks.Min();
             double[] odd =
             [
-                .. marks.Zip(
-                    said[aspect],
-                    (mark, told) =>
-                        mark > 0 ? Math.Pow(Math.Clamp((mark - told) / step, 0, 1), 2) : 0
+                .. marks.Zip(said[aspect], (mark, told) =>
+                    mark > 0 ? Math.Pow(Math.Clamp((mark - told) / step, 0, 1), 2) : 0
                 ),
             ];
             var now = odd[rowsBefore..];

@@ -64,12 +64,11 @@ internal sealed class BucketConnector(IBuckets buckets, IOptions<DataOptions> op
             await FindTableAboveAsync(bucket, root, content, cancellationToken) is var (top, format)
         )
         {
-            var outer =
-                (
-                    format is LakePaths.Delta
-                        ? await DeltaTable.OpenAsync(Open(top), cancellationToken)
-                        : null
-                ) ?? throw LakePaths.Reject(prefix, top.TrimEnd('/'), format);
+            var outer = (
+                format is LakePaths.Delta
+                    ? await DeltaTable.OpenAsync(Open(top), cancellationToken)
+                    : null
+            ) ?? throw LakePaths.Reject(prefix, top.TrimEnd('/'), format);
             await content.DownloadAsync(outer, root[top.Length..], cancellationToken);
             return;
         }

@@ -55,12 +55,11 @@ internal sealed class DatasetImporter(
         );
         var planned = request with { Splits = forecast };
         using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());
-        var (result, counts) =
-            await new PartImporter(sink, artifacts, options).TryImportAsync(
-                planned,
-                progress,
-                cancellationToken
-            ) ?? await ReadAsync(planned, directory.Path, progress, cancellationToken);
+        var (result, counts) = await new PartImporter(sink, artifacts, options).TryImportAsync(
+            planned,
+            progress,
+            cancellationToken
+        ) ?? await ReadAsync(planned, directory.Path, progress, cancellationToken);
         if (result.Shards.Count > 0)
             result = result with
             {

@@ -48,8 +48,7 @@ internal sealed record IdxPair(IdxFile Images, IdxFile? Labels) : IDisposable
         var pairs = new List<IdxPair>();
         foreach (var image in images)
         {
-            var label =
-                labels.Find(l => Key(l.Name) == Key(image.Name))
+            var label = labels.Find(l => Key(l.Name) == Key(image.Name))
                 ?? throw new InvalidInputException(
                     $"{image.Name}: expected a matching label file, such as {LabelName(image.Name)}. Unmatched label files: {Names(labels)}."
                 );

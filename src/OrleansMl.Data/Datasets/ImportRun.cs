@@ -309,16 +309,14 @@ internal sealed class ImportRun : IDisposable
         {
             Columns =
             [
-                .. split.Columns.Zip(
-                    schema,
-                    (c, column) =>
-                        column.Kind == ColumnKind.Number
-                            ? c with
-                            {
-                                Values = [],
-                                ValuesTruncated = false,
-                            }
-                            : c
+                .. split.Columns.Zip(schema, (c, column) =>
+                    column.Kind == ColumnKind.Number
+                        ? c with
+                        {
+                            Values = [],
+                            ValuesTruncated = false,
+                        }
+                        : c
                 ),
             ],
         };

@@ -13,9 +13,8 @@ public static class LocalPreview
         IReadOnlyList<string> shardPaths
     ) =>
         manifest
-            .Shards.Zip(
-                shardPaths,
-                (shard, path) => ShardPreview.Read(path, manifest.Schema, 0, shard.Rows)
+            .Shards.Zip(shardPaths, (shard, path) =>
+                ShardPreview.Read(path, manifest.Schema, 0, shard.Rows)
             )
             .SelectMany(rows => rows);
 }

@@ -161,8 +161,7 @@ internal sealed class ProtectedSource : IRowSource
         if (_plan.ActionOf(name) is not { } action)
             return null;
 
-        var column =
-            Screened.FirstOrDefault(flagged => flagged.Column == name)
+        var column = Screened.FirstOrDefault(flagged => flagged.Column == name)
             ?? new PersonalColumn { Column = name };
         return column with
         {

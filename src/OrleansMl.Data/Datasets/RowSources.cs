@@ -21,18 +21,10 @@ internal static class RowSources
         ImageCollector? images
     ) =>
         CompletedSource.Wrap(
-            UnpivotedSource.Open(
-                request,
-                wide =>
-                    PartitionedSource.Open(
-                        wide,
-                        options,
-                        files =>
-                            FolderSource.Wrap(
-                                OpenFiles(files, options, isWhole, images),
-                                files.Files
-                            )
-                    )
+            UnpivotedSource.Open(request, wide =>
+                PartitionedSource.Open(wide, options, files =>
+                    FolderSource.Wrap(OpenFiles(files, options, isWhole, images), files.Files)
+                )
             ),
             request
         );

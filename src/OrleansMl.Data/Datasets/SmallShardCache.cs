@@ -88,10 +88,11 @@ internal sealed class SmallShardCache
             column.Vectors,
             column.Missing,
         ];
-        var texts =
-            column.Texts?.Sum(text => StringOverheadBytes + (2L * (text?.Length ?? 0))) ?? 0;
-        var tensors =
-            column.Tensors?.Sum(cell => ColumnOverheadBytes + (long)(cell?.ByteLength ?? 0)) ?? 0;
+        var texts = column.Texts?.Sum(text => StringOverheadBytes + (2L * (text?.Length ?? 0)))
+            ?? 0;
+        var tensors = column.Tensors?.Sum(cell =>
+            ColumnOverheadBytes + (long)(cell?.ByteLength ?? 0)
+        ) ?? 0;
         return ColumnOverheadBytes
             + texts
             + tensors

@@ -37,22 +37,18 @@ internal sealed class ParquetCellSearch : IParquetCells
     private static IEnumerable<string> Read(ColumnReader reader) =>
         reader switch
         {
-            ColumnReader<ByteArray> texts => Read(
-                texts,
-                text => text.Length == 0 ? "" : Marshal.PtrToStringUTF8(text.Pointer, text.Length)
+            ColumnReader<ByteArray> texts => Read(texts, text =>
+                text.Length == 0 ? "" : Marshal.PtrToStringUTF8(text.Pointer, text.Length)
             ),
-            ColumnReader<long> integers => Read(
-                integers,
-                value => value.ToString(CultureInfo.InvariantCulture)
+            ColumnReader<long> integers => Read(integers, value =>
+                value.ToString(CultureInfo.InvariantCulture)
             ),
-            ColumnReader<int> integers => Read(
-                integers,
-                value => value.ToString(CultureInfo.InvariantCulture)
+            ColumnReader<int> integers => Read(integers, value =>
+                value.ToString(CultureInfo.InvariantCulture)
             ),
             // pandas stores integers this way if one is missing.
-            ColumnReader<double> numbers => Read(
-                numbers,
-                value => value.ToString("R", CultureInfo.InvariantCulture)
+            ColumnReader<double> numbers => Read(numbers, value =>
+                value.ToString("R", CultureInfo.InvariantCulture)
             ),
             _ => [],
         };

@@ -129,8 +129,7 @@ internal sealed class DeviceFolder(string path) : IDisposable
             DeviceJson.Default.CurrentModel,
             cancellationToken
         );
-        var version =
-            Bundled
+        var version = Bundled
             ?? await ReadAsync(VersionEntry, DeviceJson.Default.AliasedModel, cancellationToken);
         Cache.Retain([
             .. await ListFilesAsync(job?.Model, job?.Weights, cancellationToken),

@@ -130,12 +130,8 @@ internal sealed class BoundGraph : IDisposable
                             .CreateTensor(name, Array.ConvertAll(rows, row => row.Cells[column]));
             }
             return _backend is ({ } backend, var graph)
-                ? BackendOutputs.Run(
-                    backend,
-                    graph,
-                    _session.Inputs.Zip(_inputs),
-                    outputs,
-                    () => RunSession(outputs)
+                ? BackendOutputs.Run(backend, graph, _session.Inputs.Zip(_inputs), outputs, () =>
+                    RunSession(outputs)
                 )
                 : RunSession(outputs);
         }

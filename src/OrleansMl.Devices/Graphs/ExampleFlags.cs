@@ -36,8 +36,7 @@ internal static class ExampleFlags
 
     private static bool HasUnknown(Cell cell, Vocabulary known)
     {
-        var categories =
-            cell.Strings
+        var categories = cell.Strings
             ?? IntegersOf(cell).Select(integer => integer.ToString(CultureInfo.InvariantCulture));
         return categories.Any(category => category.Length > 0 && known.IndexOf(category) < 0);
     }

@@ -30,9 +30,8 @@ internal static class GraphPredictor
         {
             using var outputs = graph.Run(rows, graph.Outputs);
             var columns = graph
-                .Outputs.Zip(
-                    outputs,
-                    (name, tensor) => (Name: name, Values: ReadRows(name, tensor))
+                .Outputs.Zip(outputs, (name, tensor) =>
+                    (Name: name, Values: ReadRows(name, tensor))
                 )
                 .ToList();
             foreach (var (i, row) in rows.Index())

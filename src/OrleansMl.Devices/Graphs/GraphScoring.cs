@@ -30,14 +30,12 @@ internal static class GraphScoring
         {
             interruption.Check();
             var rows = Array.ConvertAll(indices, index => examples[index]);
-            var targets = rows.Zip(
-                    indices,
-                    (row, index) => ToNumber(target.Encode(row, index), scoring)
+            var targets = rows.Zip(indices, (row, index) =>
+                    ToNumber(target.Encode(row, index), scoring)
                 )
                 .ToList();
-            var predictions = Array.ConvertAll(
-                models,
-                weights => GraphPredictor.Predict(model, weights, rows, interruption.Token)
+            var predictions = Array.ConvertAll(models, weights =>
+                GraphPredictor.Predict(model, weights, rows, interruption.Token)
             );
             foreach (var (row, actual) in targets.Index())
                 sums.AddOutputs(

@@ -47,9 +47,8 @@ internal static class Elements
             TensorElementType.Int8 => Pack(items, ToInteger<sbyte>),
             TensorElementType.Int16 => Pack(items, ToInteger<short>),
             TensorElementType.Int32 => Pack(items, ToInteger<int>),
-            TensorElementType.Int64 => Pack(
-                items,
-                item => item is null && isOptional ? long.MinValue : ToInteger<long>(item)
+            TensorElementType.Int64 => Pack(items, item =>
+                item is null && isOptional ? long.MinValue : ToInteger<long>(item)
             ),
             TensorElementType.UInt8 => Pack(items, ToInteger<byte>),
             _ => Pack(items, ToBoolean),

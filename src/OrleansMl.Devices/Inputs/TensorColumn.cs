@@ -32,16 +32,14 @@ internal sealed class TensorColumn(DeviceInput input)
         if (value is null && !input.Optional)
             throw RawValue.Mismatch("a value", value);
         if (value is not null && input.Date)
-            value =
-                RawValue.ToMicroseconds(value)
+            value = RawValue.ToMicroseconds(value)
                 ?? throw RawValue.Mismatch(
                     "a date, or an ISO 8601 string such as 2025-01-31",
                     value
                 );
 
         var (items, given) = RawValue.Flatten(value ?? new object?[Size]);
-        var shape =
-            Fit(given, items.Count)
+        var shape = Fit(given, items.Count)
             ?? throw new InvalidInputException(
                 $"expected {Describe(_shape)}, got {Describe(given)}."
             );

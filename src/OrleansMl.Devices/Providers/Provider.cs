@@ -34,17 +34,17 @@ internal sealed class Provider(Action<SessionOptions> append)
         using var file = File.OpenRead(profilePath);
         using var profile = JsonDocument.Parse(file);
         return profile
-                .RootElement.EnumerateArray()
-                .Select(entry =>
-                    entry.TryGetProperty("args", out var arguments)
-                    && arguments.TryGetProperty("provider", out var provider)
-                        ? provider.GetString()
-                        : null
-                )
-                .Where(name => name is not (null or "" or ProviderStatus.Cpu))
-                .GroupBy(name => name, StringComparer.Ordinal)
-                .MaxBy(nodes => nodes.Count())
-                ?.Key
+            .RootElement.EnumerateArray()
+            .Select(entry =>
+                entry.TryGetProperty("args", out var arguments)
+                && arguments.TryGetProperty("provider", out var provider)
+                    ? provider.GetString()
+                    : null
+            )
+            .Where(name => name is not (null or "" or ProviderStatus.Cpu))
+            .GroupBy(name => name, StringComparer.Ordinal)
+            .MaxBy(nodes => nodes.Count())
+            ?.Key
             ?? throw new NotSupportedException("it ran none of the graph's operators");
     }
 

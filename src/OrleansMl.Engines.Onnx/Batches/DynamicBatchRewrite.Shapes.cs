@@ -50,8 +50,7 @@ internal sealed partial class DynamicBatchRewrite
     {
         var data = node.Input[0];
         var shape = _trace.ShapeOf(node.Output[0]);
-        var batch =
-            OnlyFirst(node).AfterReshape(_trace.ShapeOf(data), shape, _batchSize)
+        var batch = OnlyFirst(node).AfterReshape(_trace.ShapeOf(data), shape, _batchSize)
             ?? throw MixesRows(node);
         var axis = batch.Axis;
         _batches[node.Output[0]] = batch;

@@ -74,9 +74,8 @@ internal sealed partial class GraphCompiler
         var columns = new Column[width];
         for (var i = 0; i < width; i++)
         {
-            var values = Array.ConvertAll(
-                operands,
-                operand => operand.Columns[i % operand.Columns.Length]
+            var values = Array.ConvertAll(operands, operand =>
+                operand.Columns[i % operand.Columns.Length]
             );
             columns[i] = rounds
                 ? _columns.ComputeSingle(operation, values)

@@ -161,9 +161,8 @@ internal sealed partial class GraphCompiler
         RequireScores(zeros, _attributes.Number("axis", 0));
         Require(_attributes.Count == 1 && positions.HasRows);
         Require(
-            Array.TrueForAll(
-                ones.Columns,
-                one => one is { Operation: Operation.Constant, Value: 1 }
+            Array.TrueForAll(ones.Columns, one =>
+                one is { Operation: Operation.Constant, Value: 1 }
             )
         );
         Column[] columns = [.. zeros.Columns];

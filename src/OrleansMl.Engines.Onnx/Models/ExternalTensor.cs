@@ -74,9 +74,8 @@ internal sealed record ExternalTensor(string Name, string Location, long Offset,
         try
         {
             return
-                dimensions.Aggregate(
-                    (long)OnnxSchema.BitsOf(type),
-                    (bits, dimension) => checked(bits * dimension)
+                dimensions.Aggregate((long)OnnxSchema.BitsOf(type), (bits, dimension) =>
+                    checked(bits * dimension)
                 )
                     is >= 0
                         and var all

@@ -90,18 +90,16 @@ internal static class ModelFormatDetector
             && Array.TrueForAll(names, name => name.EndsWith(".npy", StringComparison.Ordinal))
         )
             return "it is a NumPy archive, which holds values without a graph; export the model itself to ONNX";
-        var inside = Array.Find(
-            names,
-            name => name.EndsWith(".onnx", StringComparison.OrdinalIgnoreCase)
+        var inside = Array.Find(names, name =>
+            name.EndsWith(".onnx", StringComparison.OrdinalIgnoreCase)
         );
         return inside is null
             ? "it is a zip archive; unpack it first and upload the ONNX file inside"
             : $"it is a zip archive; unpack it first and upload '{inside}'";
 
         bool Has(string name) =>
-            Array.Exists(
-                names,
-                entry => entry == name || entry.EndsWith($"/{name}", StringComparison.Ordinal)
+            Array.Exists(names, entry =>
+                entry == name || entry.EndsWith($"/{name}", StringComparison.Ordinal)
             );
     }
 

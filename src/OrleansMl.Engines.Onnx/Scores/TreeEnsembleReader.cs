@@ -92,9 +92,8 @@ internal sealed class TreeEnsembleReader
         int[] Children(string side) =>
             [
                 .. node.Integers($"nodes_{side}nodeids")
-                    .Zip(
-                        node.Integers($"nodes_{side}leafs"),
-                        (child, isLeaf) => isLeaf == 0 ? child : ~child
+                    .Zip(node.Integers($"nodes_{side}leafs"), (child, isLeaf) =>
+                        isLeaf == 0 ? child : ~child
                     ),
             ];
     }

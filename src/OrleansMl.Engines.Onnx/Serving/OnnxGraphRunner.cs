@@ -14,19 +14,13 @@ internal sealed class OnnxGraphRunner : IGraphRunner
         string path,
         IReadOnlyList<IReadOnlyList<InferenceTensor>> batches
     ) =>
-        RunAll(
-            path,
-            GraphOptimizationLevel.ORT_ENABLE_ALL,
-            batches,
-            (name, value) => OnnxTensors.ToTensor(name, value, Array.MaxLength, memory: null)
+        RunAll(path, GraphOptimizationLevel.ORT_ENABLE_ALL, batches, (name, value) =>
+            OnnxTensors.ToTensor(name, value, Array.MaxLength, memory: null)
         );
 
     public IReadOnlyList<ProbedTensor> Probe(string path, IReadOnlyList<InferenceTensor> inputs) =>
-        RunAll(
-            path,
-            GraphOptimizationLevel.ORT_DISABLE_ALL,
-            [inputs],
-            (_, value) => Describe(value)
+        RunAll(path, GraphOptimizationLevel.ORT_DISABLE_ALL, [inputs], (_, value) =>
+            Describe(value)
         )[0];
 
     private static ProbedTensor Describe(OrtValue value)

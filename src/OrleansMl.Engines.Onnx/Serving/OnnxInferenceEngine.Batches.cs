@@ -21,10 +21,8 @@ internal sealed partial class OnnxInferenceEngine
             if (model.Refusal is not null)
                 throw new InvalidDataException("the model rejected synthetic inputs.");
 
-            var proof = Use(
-                model.Path,
-                name,
-                session => DynamicBatchProof.Record(session, model.Facts)
+            var proof = Use(model.Path, name, session =>
+                DynamicBatchProof.Record(session, model.Facts)
             );
             var graph = OnnxModel.Read(() => File.OpenRead(model.Path));
             Write(GraphTrace.Instrument(graph), path);

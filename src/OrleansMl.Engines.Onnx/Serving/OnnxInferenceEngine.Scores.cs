@@ -25,9 +25,8 @@ internal sealed partial class OnnxInferenceEngine : IScoreLayerReader
             [
                 .. ScoreLayers
                     .Find(graph, output)
-                    .Select(found => new SplitModel(
-                        found.Layer,
-                        () => LoadingThread.Run(() => LoadEncoder(graph, found.Input, signature))
+                    .Select(found => new SplitModel(found.Layer, () =>
+                        LoadingThread.Run(() => LoadEncoder(graph, found.Input, signature))
                     )),
             ];
         }

@@ -200,10 +200,8 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         var graph = outline;
         if (isOnCpu)
             configure += NativeMemoryLimit.Apply;
-        return _memory.Value.Load(
-            name,
-            2 * (stored.Length + graph.Expansion),
-            () => CreateSession(path, name, graph, configure, shared)
+        return _memory.Value.Load(name, 2 * (stored.Length + graph.Expansion), () =>
+            CreateSession(path, name, graph, configure, shared)
         );
     }
 
@@ -217,10 +215,8 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     {
         using var sessionOptions = CreateOptions(configure);
         // The flag is set from another thread; the runtime checks it between loading steps.
-        using var limit = new Deadline(
-            _time,
-            _options.LoadTimeout,
-            () => sessionOptions.SetLoadCancellationFlag(true)
+        using var limit = new Deadline(_time, _options.LoadTimeout, () =>
+            sessionOptions.SetLoadCancellationFlag(true)
         );
         try
         {

@@ -179,10 +179,8 @@ internal sealed partial class OnnxInferenceSession(
         CheckNames(inputs, outputs);
         return _preprocessor is null
             ? RunGraph(inputs, outputs, memory)
-            : _preprocessor.Run(
-                inputs,
-                Describe(outputs),
-                (tensors, names) => RunGraph(tensors, names, memory: null)
+            : _preprocessor.Run(inputs, Describe(outputs), (tensors, names) =>
+                RunGraph(tensors, names, memory: null)
             );
     }
 

@@ -93,8 +93,7 @@ internal static class OnnxSignature
             throw new InvalidInputException(
                 $"the model's {what} '{name}' is {Describe(metadata.OnnxValueType)}, expected a tensor; export the model with tensors only."
             );
-        var datatype =
-            OnnxDatatypes.NameOf(metadata.ElementDataType)
+        var datatype = OnnxDatatypes.NameOf(metadata.ElementDataType)
             ?? throw new InvalidInputException(
                 $"the model's {what} '{name}' has elements of type {metadata.ElementDataType}, expected one of {OnnxDatatypes.All}; add a Cast to the graph."
             );
@@ -128,8 +127,7 @@ internal static class OnnxSignature
         var names = string.Join(", ", graph.Select(t => $"'{t.Name}'"));
         foreach (var tensor in declared)
         {
-            var actual =
-                graph.FirstOrDefault(t => t.Name == tensor.Name)
+            var actual = graph.FirstOrDefault(t => t.Name == tensor.Name)
                 ?? throw new InvalidInputException(
                     $"the signature declares the {what} '{tensor.Name}', which the model does not have. The model has {names}."
                 );

@@ -31,8 +31,7 @@ internal static class OnnxTensors
     /// <summary>Returns an input's element type. The length of numbers is checked here, because native code reads by the shape.</summary>
     public static TensorElementType Check(InferenceTensor tensor)
     {
-        var type =
-            OnnxDatatypes.TypeOf(tensor.Datatype)
+        var type = OnnxDatatypes.TypeOf(tensor.Datatype)
             ?? throw new InvalidInputException(
                 $"input '{tensor.Name}': unknown datatype '{tensor.Datatype}', expected one of {OnnxDatatypes.All}."
             );
@@ -98,8 +97,7 @@ internal static class OnnxTensors
     )
     {
         var (type, shape) = OnnxNativeApi.Describe(value);
-        var datatype =
-            OnnxDatatypes.NameOf(type)
+        var datatype = OnnxDatatypes.NameOf(type)
             ?? throw new InvalidInputException(
                 $"output '{name}' has elements of type {type}, expected one of {OnnxDatatypes.All}."
             );

@@ -61,9 +61,8 @@ internal sealed class PerturbedBatch
         if (_parts.Length == 0)
             return network.Forward(batch, training: false);
 
-        var inputs = Array.ConvertAll(
-            _parts,
-            part => batch.Features[part.Bounds.Group].requires_grad_()
+        var inputs = Array.ConvertAll(_parts, part =>
+            batch.Features[part.Bounds.Group].requires_grad_()
         );
         var outputs = network.Forward(batch, training: false);
 
@@ -85,10 +84,12 @@ internal sealed class PerturbedBatch
                 [.. _origin.Features.Select(Pick)],
                 [.. _origin.Targets.Select(Pick)]
             ),
-            Array.ConvertAll(
-                _parts,
-                part => new Part(part.Bounds, Pick(part.Values), Pick(part.Low), Pick(part.High))
-            )
+            Array.ConvertAll(_parts, part => new Part(
+                part.Bounds,
+                Pick(part.Values),
+                Pick(part.Low),
+                Pick(part.High)
+            ))
         );
 
         torch.Tensor Pick(torch.Tensor tensor) => tensor.index_select(0, index);

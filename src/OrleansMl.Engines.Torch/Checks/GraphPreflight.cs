@@ -215,9 +215,8 @@ internal sealed class GraphPreflight(
             .. Graph
                 .Inputs[0]
                 .TensorNames()
-                .Zip(
-                    GraphFeed.Of(Model, batch),
-                    (name, tensor) => ObjectiveGolden.ToTensor(name, tensor)
+                .Zip(GraphFeed.Of(Model, batch), (name, tensor) =>
+                    ObjectiveGolden.ToTensor(name, tensor)
                 ),
         ];
     }
@@ -264,11 +263,8 @@ internal sealed class GraphPreflight(
             parameter.Set(new float[parameter.Spec.Elements]);
 
         CheckActivations(model, PaddedBatches.PadToLongest(Model, batch));
-        PaddingWarning = PaddingCheck.Run(
-            model,
-            tables.Train,
-            device,
-            (alone, padded) => FindDifference(Floats(alone), Floats(padded))
+        PaddingWarning = PaddingCheck.Run(model, tables.Train, device, (alone, padded) =>
+            FindDifference(Floats(alone), Floats(padded))
         );
 
         using var noGradient = torch.no_grad();

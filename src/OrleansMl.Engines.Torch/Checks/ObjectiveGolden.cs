@@ -77,9 +77,8 @@ internal static class ObjectiveGolden
                 ),
             ],
             [
-                .. outputs.Zip(
-                    results,
-                    (name, result) => ToTensor(name, result, GoldenSample.MaxRawValues)
+                .. outputs.Zip(results, (name, result) =>
+                    ToTensor(name, result, GoldenSample.MaxRawValues)
                 ),
             ]
         )

@@ -60,15 +60,13 @@ internal sealed record SplitTable(
         {
             Targets =
             [
-                .. Targets.Zip(
-                    widths,
-                    (column, width) =>
-                        width == 0
-                            ? column
-                            : column with
-                            {
-                                Probabilities = new RowStore<float>(Rows, width, spill),
-                            }
+                .. Targets.Zip(widths, (column, width) =>
+                    width == 0
+                        ? column
+                        : column with
+                        {
+                            Probabilities = new RowStore<float>(Rows, width, spill),
+                        }
                 ),
             ],
         };

@@ -78,10 +78,8 @@ internal sealed class RunDiagnosis
         var faults = FindNetworkFaults();
         List<TrainingFinding> findings = [.. _inputFindings, .. faults];
         findings.AddRange(
-            new FitChecks(
-                _plan,
-                history,
-                output => ProbeSampler.Sample(model.Model, rows, output)
+            new FitChecks(_plan, history, output =>
+                ProbeSampler.Sample(model.Model, rows, output)
             ).Run(evaluations, faults.Count > 0)
         );
 

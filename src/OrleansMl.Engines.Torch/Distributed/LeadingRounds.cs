@@ -122,9 +122,8 @@ internal sealed class LeadingRounds
         void Add(float[] change, long rowsTrained)
         {
             if (
-                Array.Exists(
-                    change,
-                    value => !float.IsFinite(value) || Math.Abs(value) > FixedPointScale.UsualValue
+                Array.Exists(change, value =>
+                    !float.IsFinite(value) || Math.Abs(value) > FixedPointScale.UsualValue
                 )
             )
                 throw new InvalidInputException(

@@ -98,20 +98,16 @@ internal static class CategoryPenalties
         [
             .. fitted
                 .Predict(fold.HeldOut, 0, fold.HeldOut.Rows)
-                .Zip(
-                    model.Heads,
-                    (prediction, head) =>
-                        head switch
-                        {
-                            { VariancePower: { } power } => prediction.Values.Average(mean =>
-                                Math.Pow(mean, 2 - power)
-                            ),
-                            { Type: FeatureType.Number } => 1,
-                            _ => prediction.Values.Average(probability =>
-                                probability * (1.0 - probability)
-                            ),
-                        }
-                ),
+                .Zip(model.Heads, (prediction, head) => head switch
+                    {
+                        { VariancePower: { } power } => prediction.Values.Average(mean =>
+                            Math.Pow(mean, 2 - power)
+                        ),
+                        { Type: FeatureType.Number } => 1,
+                        _ => prediction.Values.Average(probability =>
+                            probability * (1.0 - probability)
+                        ),
+                    }),
         ];
 
         public double Loss => fold.Score(fitted);
@@ -124,17 +120,11 @@ internal static class CategoryPenalties
             for (var row = 0; row < fold.Training.Rows; row++)
                 rows[column.Index[row][0]]++;
 
-            return penalty =>
-                fold.Score(
-                    fitted.Rescale(
-                        input,
-                        (head, value) =>
-                        {
-                            var curvature = rows[value] * _curvatures[head];
-                            return (curvature + fittedPenalty) / (curvature + penalty);
-                        }
-                    )
-                );
+            return penalty => fold.Score(fitted.Rescale(input, (head, value) =>
+                    {
+                        var curvature = rows[value] * _curvatures[head];
+                        return (curvature + fittedPenalty) / (curvature + penalty);
+                    }));
         }
     }
 }

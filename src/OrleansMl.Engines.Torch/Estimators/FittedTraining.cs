@@ -391,12 +391,8 @@ internal sealed class FittedTraining : ITrainingAttempt
             tables.Filled.First(filled => filled.Split == split);
 
         PerVersionScores Parts(IReadOnlyList<IFittedModel> models, int? since) =>
-            PerVersionScores.Of(
-                table,
-                _plan.Model,
-                since,
-                Baselines,
-                (part, into) => Add(models, part, into)
+            PerVersionScores.Of(table, _plan.Model, since, Baselines, (part, into) =>
+                Add(models, part, into)
             );
 
         void Add(

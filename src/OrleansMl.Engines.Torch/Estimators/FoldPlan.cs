@@ -84,8 +84,7 @@ internal sealed class FoldPlan
                 $"{count:N0} duplicate rows could not be kept in the same fold as their originals, because at least one fold would then be empty. The scores may be optimistic; remove the duplicates or use fewer folds."
             );
 
-        var folds =
-            Assign(config, table, order, duplicates: null)
+        var folds = Assign(config, table, order, duplicates: null)
             ?? throw new InvalidInputException(
                 config is { Time: not null, Group: null }
                     ? $"cross_validation: column '{config.Time}' has too few distinct times among the labeled rows. {config.Folds} folds need at least {config.Folds + 1} distinct times. Use fewer folds."

@@ -39,9 +39,8 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
             [
                 .. ParameterNames
                     .Of(plan)
-                    .Zip(
-                        arrays,
-                        (spec, values) => new NamedParameter(spec.Name, spec.Shape, values)
+                    .Zip(arrays, (spec, values) =>
+                        new NamedParameter(spec.Name, spec.Shape, values)
                     ),
             ]
         );

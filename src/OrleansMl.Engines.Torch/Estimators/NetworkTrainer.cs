@@ -97,16 +97,11 @@ internal sealed class NetworkTrainer(
 
     /// <summary>Returns a trainer for any thread. It records no diagnostics, and gives LibTorch one thread.</summary>
     public NetworkTrainer ForAnyThread(ITrainingObserver threadSafe) =>
-        new(
-            job,
-            threadSafe,
-            time,
-            () =>
-            {
-                torch.set_num_threads(1);
-                return batcher();
-            }
-        );
+        new(job, threadSafe, time, () =>
+        {
+            torch.set_num_threads(1);
+            return batcher();
+        });
 
     /// <summary>Returns the thread count for training trees. It does not affect the result.</summary>
     public int ThreadsOf(SplitTable rows) =>

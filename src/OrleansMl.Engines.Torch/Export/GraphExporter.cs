@@ -122,26 +122,22 @@ internal static class GraphExporter
     {
         var initializers = model.Graph.Initializer.ToDictionary(tensor => tensor.Name);
         foreach (var weight in plan.Weights)
-            model.Replace(
-                initializers[weight.Name],
-                values => arrays[weight.Name].Values.Span.CopyTo(values)
+            model.Replace(initializers[weight.Name], values =>
+                arrays[weight.Name].Values.Span.CopyTo(values)
             );
 
         foreach (var adapter in plan.Adapters)
         {
             var original = initializers[adapter.Matrix.Name].Clone();
-            model.Replace(
-                initializers[adapter.Matrix.Name],
-                matrix =>
-                {
-                    model.ReadBytes(original, MemoryMarshal.AsBytes(matrix));
-                    adapter.MergeInto(
-                        matrix,
-                        arrays[adapter.Down().Name].Values.Span,
-                        arrays[adapter.Up().Name].Values.Span
-                    );
-                }
-            );
+            model.Replace(initializers[adapter.Matrix.Name], matrix =>
+            {
+                model.ReadBytes(original, MemoryMarshal.AsBytes(matrix));
+                adapter.MergeInto(
+                    matrix,
+                    arrays[adapter.Down().Name].Values.Span,
+                    arrays[adapter.Up().Name].Values.Span
+                );
+            });
         }
     }
 

@@ -210,13 +210,9 @@ internal static class OnnxExporter
         for (var i = 0; i < models.Count; i++)
         {
             var share = graph.Floats([], (float)(models[i].Weight / all));
-            WriteNodes(
-                models[i],
-                TrainedModelParameters.PrefixOf(models, i),
-                graph,
-                (head, x) =>
-                    predictions[head.Name]
-                        .Add(graph.Node("Mul", [heads.WriteEnsembleValue(head, x), share]))
+            WriteNodes(models[i], TrainedModelParameters.PrefixOf(models, i), graph, (head, x) =>
+                predictions[head.Name]
+                    .Add(graph.Node("Mul", [heads.WriteEnsembleValue(head, x), share]))
             );
         }
         foreach (var head in models[0].Plan.Heads)
@@ -289,10 +285,8 @@ internal static class OnnxExporter
             );
 
         string Join(IReadOnlyList<InputPlan> some) =>
-            inputs.WriteForNetwork(
-                some,
-                (input, x) =>
-                    layers.Write(input.Encoder, x, prefix + ParameterNames.Encoder(input.Name))
+            inputs.WriteForNetwork(some, (input, x) =>
+                layers.Write(input.Encoder, x, prefix + ParameterNames.Encoder(input.Name))
             );
     }
 

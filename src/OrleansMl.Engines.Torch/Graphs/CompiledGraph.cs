@@ -110,9 +110,8 @@ internal sealed class CompiledGraph : IDisposable
             return
             [
                 .. results.Select(part =>
-                    Array.ConvertAll(
-                        part,
-                        result => scope.MoveToOuter(result.On(mode.Device).Widened().alias())
+                    Array.ConvertAll(part, result =>
+                        scope.MoveToOuter(result.On(mode.Device).Widened().alias())
                     )
                 ),
             ];

@@ -200,8 +200,7 @@ internal sealed class GraphCompiler : IDisposable
             return;
         }
 
-        var proto =
-            _index.InitializerOf(name)
+        var proto = _index.InitializerOf(name)
             ?? throw new InvalidDataException(
                 $"the tensor '{name}' is neither given nor computed."
             );

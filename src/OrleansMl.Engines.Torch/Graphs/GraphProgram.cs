@@ -67,11 +67,8 @@ internal sealed class GraphProgram : IDisposable
 
     /// <summary>Whether a training pass drops activations.</summary>
     public bool HasDropout =>
-        Array.Exists(
-            _steps,
-            step =>
-                step.Node.DropoutRatio > 0
-                || step.Node.Subgraphs.Values.Any(graph => graph.HasDropout)
+        Array.Exists(_steps, step =>
+            step.Node.DropoutRatio > 0 || step.Node.Subgraphs.Values.Any(graph => graph.HasDropout)
         );
 
     /// <summary>The operators that run, in order.</summary>
@@ -177,9 +174,8 @@ internal sealed class GraphProgram : IDisposable
         if (rank == 0)
             return false;
 
-        var joined = Array.ConvertAll(
-            step.Inputs,
-            slot => slot == NoSlot || _values.IsShared(slot) ? null : _values.Join(slot, rank)
+        var joined = Array.ConvertAll(step.Inputs, slot =>
+            slot == NoSlot || _values.IsShared(slot) ? null : _values.Join(slot, rank)
         );
         GraphValue?[] inputs =
         [

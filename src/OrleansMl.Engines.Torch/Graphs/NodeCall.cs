@@ -141,9 +141,8 @@ internal sealed class NodeCall(GraphNode node, GraphValue?[] inputs, RunMode mod
     private static bool IsCausedByGraph(Exception error) =>
         error switch
         {
-            ExternalException => !Array.Exists(
-                ResourceWords,
-                word => FirstLine(error).Contains(word, StringComparison.Ordinal)
+            ExternalException => !Array.Exists(ResourceWords, word =>
+                FirstLine(error).Contains(word, StringComparison.Ordinal)
             ),
             InvalidInputException
             or ArgumentException

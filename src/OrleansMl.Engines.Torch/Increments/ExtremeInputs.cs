@@ -35,9 +35,8 @@ internal sealed record ExtremeInputs(RefitRows Rows, IReadOnlyList<string> Notes
             var low = OrderStatistics.Quantile(values, Tail);
             var high = OrderStatistics.Quantile(values, 1 - Tail);
             var margin = MaxDistance * (high - low);
-            var extreme = Array.FindAll(
-                all,
-                row => read(row) < low - margin || read(row) > high + margin
+            var extreme = Array.FindAll(all, row =>
+                read(row) < low - margin || read(row) > high + margin
             );
             var count = extreme.Count(row => rows.Roles[row].HasFlag(RowRoles.New));
             if (margin == 0 || count > MaxFraction * added)

@@ -151,11 +151,8 @@ internal sealed class LinearUpdate(
     {
         var learned = RowTables.Thin(rows.Learned(isServed, RowRoles.Recent), MaxRecentRows);
         var ages = rows.PeriodsAgo(learned);
-        var weights = Array.ConvertAll(
-            ages,
-            age =>
-                Math.Pow(0.5, age / ShortHalfLife)
-                + (LongWeight * Math.Pow(0.5, age / LongHalfLife))
+        var weights = Array.ConvertAll(ages, age =>
+            Math.Pow(0.5, age / ShortHalfLife) + (LongWeight * Math.Pow(0.5, age / LongHalfLife))
         );
         var thinned = RowTables.Thin([.. Enumerable.Range(0, anchors.Length)], MaxAnchorRows);
         var scale = AnchorFraction * weights.Sum() / Math.Max(1, thinned.Sum(i => represented[i]));
@@ -275,17 +272,13 @@ internal sealed class LinearUpdate(
     {
         var specs = ParameterNames.Of(Model);
         List<float[]> arrays = [.. specs.Select(spec => new float[spec.Elements])];
-        _continuation.Weights.Apply(
-            specs,
-            arrays,
-            name =>
-            {
-                var shape = find(_continuation.Start.StoredName(name)).Shape;
-                return shape.Count == 2 && _continuation.Start.Embedded is { } embedded
-                    ? (shape, LinearStarts.Multiply(embedded, ValuesOf(name), ValuesOf))
-                    : (shape, ValuesOf(name));
-            }
-        );
+        _continuation.Weights.Apply(specs, arrays, name =>
+        {
+            var shape = find(_continuation.Start.StoredName(name)).Shape;
+            return shape.Count == 2 && _continuation.Start.Embedded is { } embedded
+                ? (shape, LinearStarts.Multiply(embedded, ValuesOf(name), ValuesOf))
+                : (shape, ValuesOf(name));
+        });
         return arrays;
 
         float[] ValuesOf(string name) =>
@@ -295,9 +288,8 @@ internal sealed class LinearUpdate(
     private IEnumerable<SafetensorsTensor> ToArrays(string kind, IReadOnlyList<float[]> arrays) =>
         ParameterNames
             .Of(Model)
-            .Zip(
-                arrays,
-                (spec, values) => FloatBytes.TensorOf(kind + spec.Name, spec.Shape, values)
+            .Zip(arrays, (spec, values) =>
+                FloatBytes.TensorOf(kind + spec.Name, spec.Shape, values)
             );
 
     private LinearModel ToModel(

@@ -113,12 +113,8 @@ internal sealed class RefitScores(
         }
 
         PerVersionScores PartsOf(IReadOnlyList<IFittedModel> models, int? since) =>
-            PerVersionScores.Of(
-                table,
-                model,
-                since,
-                _baselines,
-                (part, into) => Add(model, models, rows[part.Start..(part.Start + part.Rows)], into)
+            PerVersionScores.Of(table, model, since, _baselines, (part, into) =>
+                Add(model, models, rows[part.Start..(part.Start + part.Rows)], into)
             );
     }
 

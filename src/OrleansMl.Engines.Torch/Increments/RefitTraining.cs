@@ -145,14 +145,12 @@ internal sealed class RefitTraining : ITrainingAttempt
         int[] golden = [.. Enumerable.Range(0, (int)_members.RawInputs[0].Shape[0])];
         var trained = _served
             .Select(fit => fit.Model.Trained)
-            .Zip(
-                _members.Plans,
-                (model, member) =>
-                    model with
-                    {
-                        Weight = member.Weight,
-                        Plan = ThresholdTuning.CopyTo(model.Plan, Model),
-                    }
+            .Zip(_members.Plans, (model, member) =>
+                model with
+                {
+                    Weight = member.Weight,
+                    Plan = ThresholdTuning.CopyTo(model.Plan, Model),
+                }
             );
         files.Write([.. trained], _members.RawInputs, Predict(_served, golden));
 

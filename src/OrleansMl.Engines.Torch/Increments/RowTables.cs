@@ -32,9 +32,11 @@ internal static class RowTables
         {
             Targets =
             [
-                .. table.Targets.Zip(
-                    scores,
-                    (target, offsets) => target with { Offsets = offsets }
+                .. table.Targets.Zip(scores, (target, offsets) =>
+                    target with
+                    {
+                        Offsets = offsets,
+                    }
                 ),
             ],
         };

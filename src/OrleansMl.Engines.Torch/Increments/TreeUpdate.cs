@@ -115,15 +115,11 @@ internal sealed class TreeUpdate(
     private static TreeParts?[] ReadParts(TrainingPlan plan, CarriedArrays carried)
     {
         var stable = WarmStartTrees.Read(plan.Model, plan.Continuation!, carried.GetStable);
-        var recent = WarmStartTrees.Read(
-            plan.Model,
-            plan.Continuation!,
-            name => carried.Find(CarriedArrays.Recent, name)
+        var recent = WarmStartTrees.Read(plan.Model, plan.Continuation!, name =>
+            carried.Find(CarriedArrays.Recent, name)
         );
-        var longRun = WarmStartTrees.Read(
-            plan.Model,
-            plan.Continuation!,
-            name => carried.Find(CarriedArrays.LongRun, name)
+        var longRun = WarmStartTrees.Read(plan.Model, plan.Continuation!, name =>
+            carried.Find(CarriedArrays.LongRun, name)
         );
         return
         [
@@ -179,9 +175,8 @@ internal sealed class TreeUpdate(
         if (!rows.LacksClass && update.RecentTrees!.NumIterations > 0)
         {
             var newest = rows.Learned(isServed, RowRoles.Recent);
-            var weights = Array.ConvertAll(
-                rows.PeriodsAgo(newest),
-                age => Math.Pow(0.5, age / HalfLife)
+            var weights = Array.ConvertAll(rows.PeriodsAgo(newest), age =>
+                Math.Pow(0.5, age / HalfLife)
             );
             recent = _stages.GrowCorrection(
                 update.RecentTrees,

@@ -155,17 +155,14 @@ internal sealed class GpuGraph(InferenceGraph graph, MicroBatcher batcher)
         );
         List<torch.Tensor> features =
         [
-            .. host.Zip(
-                _inputs,
-                (tensor, input) =>
-                    tensor.to(GraphTensors.TypeOf((long)input.Type())).to(batcher.Device)
+            .. host.Zip(_inputs, (tensor, input) =>
+                tensor.to(GraphTensors.TypeOf((long)input.Type())).to(batcher.Device)
             ),
         ];
         var results = graph
             .Tensors.Zip(
-                batcher.Infer(
-                    new Batch((int)host[0].shape[0], features, []),
-                    part => compiled.Run(part.Features, training: false)
+                batcher.Infer(new Batch((int)host[0].shape[0], features, []), part =>
+                    compiled.Run(part.Features, training: false)
                 )
             )
             .ToDictionary();

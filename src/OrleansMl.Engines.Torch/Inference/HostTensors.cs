@@ -68,14 +68,12 @@ internal static class HostTensors
 
     private static byte[] LookUp(IReadOnlyList<byte[]> labels, byte[] indices) =>
         TensorValues.OfBytes(
-            Array.ConvertAll(
-                MemoryMarshal.Cast<byte, long>(indices).ToArray(),
-                index =>
-                    index >= 0 && index < labels.Count
-                        ? labels[(int)index]
-                        : throw new InvalidInputException(
-                            $"The class index {index} is out of range for {labels.Count} labels."
-                        )
+            Array.ConvertAll(MemoryMarshal.Cast<byte, long>(indices).ToArray(), index =>
+                index >= 0 && index < labels.Count
+                    ? labels[(int)index]
+                    : throw new InvalidInputException(
+                        $"The class index {index} is out of range for {labels.Count} labels."
+                    )
             )
         );
 

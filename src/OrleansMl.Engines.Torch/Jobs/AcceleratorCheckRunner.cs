@@ -26,67 +26,54 @@ public sealed class AcceleratorCheckRunner(
     private readonly TorchTrainingOptions _options = options ?? new();
 
     /// <summary>Measures bulk inference.</summary>
-    public AcceleratorCheckOutcome Run(ScoringCheckJob job) =>
-        TorchProcess.Run(
-            job,
-            () =>
-            {
-                var inputs = TensorFile.Read(File.ReadAllBytes(job.InputsPath));
-                var gpu = job.IsReference
-                    ? null
-                    : new MicroBatcher(_options.OpenDevice(job.Device), _options.AfterForward);
-                using var model = new BulkModel(engine, job.Model, outputs: [], gpu);
+    public AcceleratorCheckOutcome Run(ScoringCheckJob job) => TorchProcess.Run(job, () =>
+        {
+            var inputs = TensorFile.Read(File.ReadAllBytes(job.InputsPath));
+            var gpu = job.IsReference
+                ? null
+                : new MicroBatcher(_options.OpenDevice(job.Device), _options.AfterForward);
+            using var model = new BulkModel(engine, job.Model, outputs: [], gpu);
 
-                var measurement = Measurement.Take(
-                    time,
-                    (int)inputs[0].Shape[0],
-                    () =>
-                        [
-                            .. model
-                                .Run(inputs)
-                                .Where(output => output.Datatype == "FP32")
-                                .SelectMany(output =>
-                                    MemoryMarshal.Cast<byte, float>(output.Data.Span).ToArray()
-                                ),
-                        ]
-                );
-                return Write(job, measurement) with { Fallback = model.Warning };
-            }
-        );
+            var measurement = Measurement.Take(time, (int)inputs[0].Shape[0], () =>
+                [
+                    .. model
+                        .Run(inputs)
+                        .Where(output => output.Datatype == "FP32")
+                        .SelectMany(output =>
+                            MemoryMarshal.Cast<byte, float>(output.Data.Span).ToArray()
+                        ),
+                ]
+            );
+            return Write(job, measurement) with { Fallback = model.Warning };
+        });
 
     /// <summary>Measures a report's gradients.</summary>
     public AcceleratorCheckOutcome Run(GradientCheckJob job, ITrainingObserver observer) =>
-        TorchProcess.Run(
-            job,
-            () =>
-            {
-                var analysis = job.OnSameSlot(job.Analysis);
-                var budget = MemoryBudget.Of(analysis, _options.DatasetMemoryShare);
-                var context = new AnalysisContext(
-                    analysis,
-                    observer,
-                    time,
-                    budget,
-                    _options.OpenDevice
-                );
-                var request = JsonSerializer.Deserialize<GradientRequest>(
-                    File.ReadAllBytes(analysis.RequestPath),
-                    ContractsJson.Options
-                )!;
+        TorchProcess.Run(job, () =>
+        {
+            var analysis = job.OnSameSlot(job.Analysis);
+            var budget = MemoryBudget.Of(analysis, _options.DatasetMemoryShare);
+            var context = new AnalysisContext(
+                analysis,
+                observer,
+                time,
+                budget,
+                _options.OpenDevice
+            );
+            var request = JsonSerializer.Deserialize<GradientRequest>(
+                File.ReadAllBytes(analysis.RequestPath),
+                ContractsJson.Options
+            )!;
 
-                var measurement = Measurement.Take(
-                    time,
-                    request.Classes.Count,
-                    () =>
-                        [
-                            .. GradientAnalysis
-                                .Run(context, request)
-                                .Rows.SelectMany(row => row.Pixels, (_, value) => (float)value),
-                        ]
-                );
-                return Write(job, measurement);
-            }
-        );
+            var measurement = Measurement.Take(time, request.Classes.Count, () =>
+                [
+                    .. GradientAnalysis
+                        .Run(context, request)
+                        .Rows.SelectMany(row => row.Pixels, (_, value) => (float)value),
+                ]
+            );
+            return Write(job, measurement);
+        });
 
     /// <summary>Measures a simulated device's local training.</summary>
     /// <param name="job">The job.</param>
@@ -94,24 +81,20 @@ public sealed class AcceleratorCheckRunner(
     public AcceleratorCheckOutcome Run(
         LocalTrainingCheckJob job,
         Func<GpuPackage?, Measurement> measure
-    ) =>
-        TorchProcess.Run(
-            job,
-            () =>
+    ) => TorchProcess.Run(job, () =>
+        {
+            using var package = job.IsReference
+                ? null
+                : new GpuPackage(
+                    Path.GetDirectoryName(job.PackagePath)!,
+                    _options.OpenDevice(job.Device),
+                    _options.AfterForward
+                );
+            return Write(job, measure(package)) with
             {
-                using var package = job.IsReference
-                    ? null
-                    : new GpuPackage(
-                        Path.GetDirectoryName(job.PackagePath)!,
-                        _options.OpenDevice(job.Device),
-                        _options.AfterForward
-                    );
-                return Write(job, measure(package)) with
-                {
-                    Fallback = package?.Warnings is [var first, ..] ? first : null,
-                };
-            }
-        );
+                Fallback = package?.Warnings is [var first, ..] ? first : null,
+            };
+        });
 
     private static AcceleratorCheckOutcome Write(AcceleratorCheckJob job, Measurement measurement)
     {

@@ -14,18 +14,16 @@ public sealed class AnalysisRunner(TimeProvider time, TorchTrainingOptions? opti
 
     /// <exception cref="Contracts.InvalidInputException">The analysis is unknown, or does not apply to the model.</exception>
     public AnalysisOutcome Run(AnalysisJob job, ITrainingObserver observer) =>
-        TorchProcess.Run(
-            job,
-            () =>
-                WorkerAnalyses.Run(
+        TorchProcess.Run(job, () =>
+            WorkerAnalyses.Run(
+                job,
+                new AnalysisContext(
                     job,
-                    new AnalysisContext(
-                        job,
-                        observer,
-                        time,
-                        MemoryBudget.Of(job, _options.DatasetMemoryShare),
-                        _options.OpenDevice
-                    )
+                    observer,
+                    time,
+                    MemoryBudget.Of(job, _options.DatasetMemoryShare),
+                    _options.OpenDevice
                 )
+            )
         );
 }

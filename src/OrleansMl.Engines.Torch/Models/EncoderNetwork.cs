@@ -58,9 +58,11 @@ internal sealed class EncoderNetwork : TrainableModel
         var pretrained = encoders.SelectMany(encoder =>
             ParameterNames
                 .OfTuning(encoder.Input)
-                .Zip(
-                    encoder.Graph.Parameters.All,
-                    (spec, parameter) => parameter with { Spec = spec }
+                .Zip(encoder.Graph.Parameters.All, (spec, parameter) =>
+                    parameter with
+                    {
+                        Spec = spec,
+                    }
                 )
         );
 

@@ -66,17 +66,15 @@ internal sealed class GraphModel : TrainableModel
         var compiler = new LayerCompiler(parameters);
         _heads =
         [
-            .. plan.Heads.Zip(
-                _graph.Heads,
-                (head, read) =>
-                    (
-                        (long)_graph.StartOf(read),
-                        (long)read.Width,
-                        compiler.Compile(
-                            ParameterNames.Head(head.Name),
-                            head.Objective is null ? head.Layers : []
-                        )
+            .. plan.Heads.Zip(_graph.Heads, (head, read) =>
+                (
+                    (long)_graph.StartOf(read),
+                    (long)read.Width,
+                    compiler.Compile(
+                        ParameterNames.Head(head.Name),
+                        head.Objective is null ? head.Layers : []
                     )
+                )
             ),
         ];
     }
@@ -178,14 +176,12 @@ internal sealed class GraphModel : TrainableModel
         if (_lookups is not { } lookups)
             return [];
 
-        return InParts(
-            inputs,
-            part =>
-                [
-                    .. lookups
-                        .Run(part, training: false)
-                        .Select(x => x.reshape([part[0].shape[0], -1, .. x.shape[1..]])),
-                ]
+        return InParts(inputs, part =>
+            [
+                .. lookups
+                    .Run(part, training: false)
+                    .Select(x => x.reshape([part[0].shape[0], -1, .. x.shape[1..]])),
+            ]
         );
     }
 
@@ -272,9 +268,8 @@ internal sealed class GraphModel : TrainableModel
 
     private List<torch.Tensor> Run(List<IReadOnlyList<torch.Tensor>> parts, bool training) =>
         [
-            .. parts.Zip(
-                _compiled.RunParts(parts, training),
-                (inputs, outputs) => JoinReadouts(outputs, inputs[0].shape[0])
+            .. parts.Zip(_compiled.RunParts(parts, training), (inputs, outputs) =>
+                JoinReadouts(outputs, inputs[0].shape[0])
             ),
         ];
 

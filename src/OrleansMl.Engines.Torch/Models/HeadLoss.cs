@@ -85,8 +85,7 @@ internal sealed class HeadLoss : IDisposable
         if (_classWeights[index] is not { } weights)
             return batch.Rows;
 
-        var byRow =
-            batch.Probabilities.ElementAtOrDefault(index)?.mul(weights)
+        var byRow = batch.Probabilities.ElementAtOrDefault(index)?.mul(weights)
             ?? weights.index_select(0, batch.Targets[index]);
         return byRow.sum().item<float>();
     }

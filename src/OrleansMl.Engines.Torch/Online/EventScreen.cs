@@ -89,8 +89,7 @@ internal sealed class EventScreen(ModelPlan plan, DatasetManifest dataset)
             )
             {
                 outliers.Add(row);
-                findings.FirstOutlier ??=
-                    CategoryText.Of(column, values, row)
+                findings.FirstOutlier ??= CategoryText.Of(column, values, row)
                     ?? number.ToString(CultureInfo.InvariantCulture);
             }
 

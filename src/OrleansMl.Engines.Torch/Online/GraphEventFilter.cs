@@ -49,8 +49,8 @@ internal sealed class GraphEventFilter
         {
             for (var i = 0; i < width; i++)
             {
-                var value =
-                    values.Vectors?[(row * width) + i] ?? TableColumnWriter.RawNumber(values, row);
+                var value = values.Vectors?[(row * width) + i]
+                    ?? TableColumnWriter.RawNumber(values, row);
                 if (Accept(readers, value))
                     continue;
 

@@ -297,16 +297,11 @@ internal sealed class OnlineTrainer : TrainingAttempt
         using var scope = torch.NewDisposeScope();
         var there = batch.To(Device);
         var seed = (long)(SplitMix64.For(Config.Seed, RandomPurpose.Dropout, _step).Next() >> 1);
-        var (loss, outputs) = Batcher.Backward(
-            Network,
-            there,
-            seed,
-            all =>
-            {
-                var value = Loss.Of(all, there);
-                return (value, value);
-            }
-        );
+        var (loss, outputs) = Batcher.Backward(Network, there, seed, all =>
+        {
+            var value = Loss.Of(all, there);
+            return (value, value);
+        });
         _optimizer.Step(Config.Optimizer.LearningRate * Share(_step), _step + 1);
         _step++;
         _meter.Add(_step, loss, outputs, batch);

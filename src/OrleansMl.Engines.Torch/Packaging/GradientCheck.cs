@@ -99,18 +99,16 @@ internal static class GradientCheck
             ? Scale(weight, 0.01f, random)
             : weight with
             {
-                Values = Array.ConvertAll(
-                    weight.Values.ToArray(),
-                    _ => 0.02f * random.NextSingle()
+                Values = Array.ConvertAll(weight.Values.ToArray(), _ =>
+                    0.02f * random.NextSingle()
                 ),
             };
 
     private static NamedParameter Scale(NamedParameter weight, float change, Random random) =>
         weight with
         {
-            Values = Array.ConvertAll(
-                weight.Values.ToArray(),
-                value => value * (1 + (change * ((2 * random.NextSingle()) - 1)))
+            Values = Array.ConvertAll(weight.Values.ToArray(), value =>
+                value * (1 + (change * ((2 * random.NextSingle()) - 1)))
             ),
         };
 

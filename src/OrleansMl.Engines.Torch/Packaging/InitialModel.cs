@@ -25,9 +25,8 @@ internal static class InitialModel
 
         var linear = StartWeights.Read(start)!.Plan;
         var file = SafetensorsFile.Read(start.WeightsPath);
-        var (weights, biases) = AdditiveModels.Convert(
-            linear,
-            name => file.Get(name).AsSingles().ToArray()
+        var (weights, biases) = AdditiveModels.Convert(linear, name =>
+            file.Get(name).AsSingles().ToArray()
         );
 
         // Random weights would remain wherever no device has an example.

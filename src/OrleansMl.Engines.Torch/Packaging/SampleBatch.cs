@@ -85,13 +85,11 @@ internal sealed record SampleBatch(
                     ),
             ],
             [
-                .. plan.Heads.Zip(
-                    Targets,
-                    (head, target) =>
-                        torch
-                            .tensor(target.Encoded)
-                            .view(head.Shape.Count == 0 ? [Rows] : [Rows, -1])
-                            .to(head.Type is FeatureType.Category ? torch.int64 : torch.float32)
+                .. plan.Heads.Zip(Targets, (head, target) =>
+                    torch
+                        .tensor(target.Encoded)
+                        .view(head.Shape.Count == 0 ? [Rows] : [Rows, -1])
+                        .to(head.Type is FeatureType.Category ? torch.int64 : torch.float32)
                 ),
             ]
         );

@@ -43,12 +43,9 @@ internal sealed record LayerGradients(
             case EmbeddingLayer table:
                 return
                 [
-                    new(
-                        weight,
-                        Squares(g),
-                        w =>
-                            g.new_zeros(table.Count, table.Dimension)
-                                .index_add_(0, input, g * w.unsqueeze(1), 1)
+                    new(weight, Squares(g), w =>
+                        g.new_zeros(table.Count, table.Dimension)
+                            .index_add_(0, input, g * w.unsqueeze(1), 1)
                     ),
                 ];
             case Conv2dLayer conv:

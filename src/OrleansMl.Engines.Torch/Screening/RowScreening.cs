@@ -58,8 +58,7 @@ internal sealed class RowScreening(
             Target = request.Target,
             Rows = labels.Length,
             Mislabeled = ranking.Rows.Count(row => row.Reason is SuspectReason.Mislabeled),
-            Threshold =
-                request.MinScore
+            Threshold = request.MinScore
                 ?? ranking
                     .Rows.Where(row => row.Reason is SuspectReason.Mislabeled)
                     .Min(row => (double?)row.Score),

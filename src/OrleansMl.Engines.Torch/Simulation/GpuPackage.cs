@@ -56,18 +56,14 @@ public sealed class GpuPackage : IDisposable
         string folder,
         Func<GpuPackage?, T> run,
         TorchTrainingOptions? options = null
-    ) =>
-        TorchProcess.Run(
-            job,
-            () =>
-            {
-                options ??= new();
-                using var package = job.HasGpu()
-                    ? new GpuPackage(folder, options.OpenDevice(job.Device), options.AfterForward)
-                    : null;
-                return run(package);
-            }
-        );
+    ) => TorchProcess.Run(job, () =>
+        {
+            options ??= new();
+            using var package = job.HasGpu()
+                ? new GpuPackage(folder, options.OpenDevice(job.Device), options.AfterForward)
+                : null;
+            return run(package);
+        });
 
     /// <summary>Returns the FP32 outputs of one run, or null if the graph must run on the CPU.</summary>
     /// <param name="file">The graph.</param>

@@ -57,10 +57,8 @@ internal sealed class PackagedGraph : IDisposable
         computed();
         return
         [
-            .. _outputs.Zip(
-                results,
-                (name, result) =>
-                    HostTensors.ToOutput(new(name, name, Labels: null), result, "FP32")
+            .. _outputs.Zip(results, (name, result) =>
+                HostTensors.ToOutput(new(name, name, Labels: null), result, "FP32")
             ),
         ];
     }

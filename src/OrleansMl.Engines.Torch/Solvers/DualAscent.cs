@@ -53,9 +53,8 @@ internal sealed class DualAscent
         _padded = new float[_width];
         _scores = new double[loss.Outputs];
         _next = new double[loss.Outputs];
-        _scales = Array.ConvertAll(
-            rows.PenaltiesOf(penalty)[..^1],
-            own => (float)Math.Sqrt(penalty / own)
+        _scales = Array.ConvertAll(rows.PenaltiesOf(penalty)[..^1], own =>
+            (float)Math.Sqrt(penalty / own)
         );
         _otherEntries = ReadOtherEntries(rows);
         _reaches = [.. Enumerable.Range(0, rows.Rows).Select(row => SquaredLength(row) / penalty)];

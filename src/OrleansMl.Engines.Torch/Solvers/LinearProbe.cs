@@ -129,9 +129,8 @@ internal static class LinearProbe
         {
             stop.ThrowIfCancellationRequested();
             using var scope = torch.NewDisposeScope();
-            var combined = batcher.Infer(
-                assembler.Assemble(batch).To(batcher.Device),
-                part => [network.Combine(part, training: false)]
+            var combined = batcher.Infer(assembler.Assemble(batch).To(batcher.Device), part =>
+                [network.Combine(part, training: false)]
             )[0];
             features.AddRange(
                 MemoryMarshal
@@ -148,8 +147,7 @@ internal static class LinearProbe
     private static List<float> Rescale(float[][] features, ModelPlan model)
     {
         var target = ParameterNames.OfGraphs(model).Any() ? TunedVariance : FrozenVariance;
-        var blocks =
-            model.Graph?.Readouts().Select(readout => (readout.Width, true))
+        var blocks = model.Graph?.Readouts().Select(readout => (readout.Width, true))
             ?? model.Inputs.Select(input => (input.Width, input.Tuning is not null));
         List<float> factors = [];
         foreach (var (width, isEmbedding) in blocks)

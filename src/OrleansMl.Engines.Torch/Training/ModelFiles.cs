@@ -100,17 +100,10 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
     )
     {
         using (var stream = File.Create(OnnxPath))
-            OnnxExporter.Write(
-                models,
-                stream,
-                input =>
-                    input.FindEncoder() is { } encoder
-                        ? GraphExporter.WithTunedWeights(
-                            encoders!(encoder).Read(),
-                            input,
-                            models[0]
-                        )
-                        : null
+            OnnxExporter.Write(models, stream, input =>
+                input.FindEncoder() is { } encoder
+                    ? GraphExporter.WithTunedWeights(encoders!(encoder).Read(), input, models[0])
+                    : null
             );
         new SafetensorsFile(
             [
@@ -175,9 +168,8 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
             numbers.Datatype == "FP64"
                 ? MemoryMarshal
                     .AsBytes<double>(
-                        Array.ConvertAll(
-                            prediction.Values,
-                            value => value + (head.TargetOffset ?? 0)
+                        Array.ConvertAll(prediction.Values, value =>
+                            value + (head.TargetOffset ?? 0)
                         )
                     )
                     .ToArray()

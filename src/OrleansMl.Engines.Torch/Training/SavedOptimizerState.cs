@@ -20,14 +20,12 @@ internal static class SavedOptimizerState
     ) =>
         (
             optimizer.Slots.SelectMany(slot =>
-                parameters.Trained.Zip(
-                    optimizer.Read(slot),
-                    (parameter, values) =>
-                        SafetensorsTensor.Of(
-                            NameOf(slot, parameter.Spec.Name),
-                            parameter.Spec.Shape,
-                            values
-                        )
+                parameters.Trained.Zip(optimizer.Read(slot), (parameter, values) =>
+                    SafetensorsTensor.Of(
+                        NameOf(slot, parameter.Spec.Name),
+                        parameter.Spec.Shape,
+                        values
+                    )
                 )
             ),
             new(StepsKey, steps.ToString(CultureInfo.InvariantCulture))

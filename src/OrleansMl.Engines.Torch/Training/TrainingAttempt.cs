@@ -150,13 +150,8 @@ internal abstract class TrainingAttempt : ITrainingAttempt
             );
 
         PerVersionScores Scores(int? since) =>
-            PerVersionScores.Of(
-                table,
-                Network.Plan,
-                since,
-                _baselines,
-                (part, into) =>
-                    _evaluator.Evaluate(table, part.Start, part.Rows, into, Observer.Stop)
+            PerVersionScores.Of(table, Network.Plan, since, _baselines, (part, into) =>
+                _evaluator.Evaluate(table, part.Start, part.Rows, into, Observer.Stop)
             );
 
         PerVersionScores Before(int? since) => WithStartWeights(() => Scores(since));

@@ -124,9 +124,8 @@ internal sealed record TrainingCheckpoint
         IReadOnlyList<ParameterSpec> specs,
         IReadOnlyList<float[]> values
     ) =>
-        specs.Zip(
-            values,
-            (spec, array) => FloatBytes.TensorOf(prefix + spec.Name, spec.Shape, array)
+        specs.Zip(values, (spec, array) =>
+            FloatBytes.TensorOf(prefix + spec.Name, spec.Shape, array)
         );
 
     private static IReadOnlyList<float[]> Arrays(

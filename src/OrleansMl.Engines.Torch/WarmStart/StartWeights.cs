@@ -46,8 +46,7 @@ internal static class StartWeights
             {
                 Measure = (inputs, tensor) =>
                 {
-                    var shape =
-                        shapes.GetValueOrDefault(tensor)
+                    var shape = shapes.GetValueOrDefault(tensor)
                         ?? GraphFeed.MeasureRow(source, inputs, tensor);
                     shapes[tensor] = shape;
                     return shape;

@@ -87,8 +87,7 @@ internal sealed class BundleExport(
         Caller.RequireModel(context, reference.Model);
 
         var grain = context.Grain<IModelGrain>(reference.Model);
-        var model =
-            await grain.GetAsync(Aborted)
+        var model = await grain.GetAsync(Aborted)
             ?? throw new NotFoundException($"Model '{reference.Model}' was not found.");
         var id = ModelRoutes.Resolve(model, reference.Reference);
         return await grain.GetVersionAsync(id.Version, Aborted)
@@ -112,8 +111,7 @@ internal sealed class BundleExport(
             version = await PinStepsAsync(version);
 
         var (policy, reference) = await CaptureServingAsync(version, notes);
-        var origin =
-            lineage.Bundle
+        var origin = lineage.Bundle
             ?? new BundleOrigin
             {
                 Version = version.Id,

@@ -274,11 +274,8 @@ internal static class DatasetEndpoints
         string version,
         HttpContext context
     ) =>
-        ReadAsync(
-            name,
-            version,
-            number =>
-                context.Grain<IDatasetGrain>(name).GetVersionAsync(number, context.RequestAborted)
+        ReadAsync(name, version, number =>
+            context.Grain<IDatasetGrain>(name).GetVersionAsync(number, context.RequestAborted)
         );
 
     /// <summary>Like <see cref="FindAsync"/>, but returns the public view of a private dataset.</summary>
@@ -287,13 +284,8 @@ internal static class DatasetEndpoints
         string version,
         HttpContext context
     ) =>
-        ReadAsync(
-            name,
-            version,
-            number =>
-                context
-                    .Grain<IDatasetGrain>(name)
-                    .DescribeVersionAsync(number, context.RequestAborted)
+        ReadAsync(name, version, number =>
+            context.Grain<IDatasetGrain>(name).DescribeVersionAsync(number, context.RequestAborted)
         );
 
     private static async Task<DatasetManifest> ReadAsync(

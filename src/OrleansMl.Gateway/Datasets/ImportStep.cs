@@ -50,14 +50,16 @@ internal sealed class ImportStep(
         var work = grains.GetGrain<IWorkGrain>(call.Id);
         List<string> notes = [];
         // Resume an import that an earlier attempt started, regardless of the folder's current content.
-        var spec =
-            (await GrainRetry.CallAsync(() => work.GetAsync(stop), time, stop))?.Spec
+        var spec = (await GrainRetry.CallAsync(() => work.GetAsync(stop), time, stop))?.Spec
             ?? await PrepareAsync(document, call.By, notes, stop);
         var dataset = grains.GetGrain<IDatasetGrain>(document.Dataset);
         if (spec is null)
         {
-            var there =
-                await GrainRetry.CallAsync(() => dataset.GetVersionAsync(null, stop), time, stop)
+            var there = await GrainRetry.CallAsync(
+                () => dataset.GetVersionAsync(null, stop),
+                time,
+                stop
+            )
                 ?? throw new InvalidInputException(
                     $"dataset '{document.Dataset}' has no version yet, and no files were found to import. The step looked for: {string.Join(", ", document.Files)}"
                 );

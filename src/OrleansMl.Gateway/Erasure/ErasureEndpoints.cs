@@ -125,9 +125,10 @@ internal static class ErasureEndpoints
         HttpContext context
     )
     {
-        var erasure =
-            await store.FindAsync(QueryReading.Name(id, "erasure"), context.RequestAborted)
-            ?? throw new NotFoundException($"Erasure '{id}' was not found.");
+        var erasure = await store.FindAsync(
+            QueryReading.Name(id, "erasure"),
+            context.RequestAborted
+        ) ?? throw new NotFoundException($"Erasure '{id}' was not found.");
         Require(context, erasure.Record.Project);
         return erasure;
     }

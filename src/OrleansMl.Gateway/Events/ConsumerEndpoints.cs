@@ -106,8 +106,9 @@ internal static class ConsumerEndpoints
             groups,
             context
         );
-        var failed =
-            batch.Events.Concat(batch.Retried).FirstOrDefault(e => e.Position == request.Position)
+        var failed = batch
+            .Events.Concat(batch.Retried)
+            .FirstOrDefault(e => e.Position == request.Position)
             ?? throw RequestException.Invalid(
                 $"position: partition {request.Partition} has no event at position {request.Position} for this consumer group."
             );

@@ -78,10 +78,7 @@ internal sealed class EventReading(
                     await stream.WriteHeartbeatAsync(stop);
 
                 // After a rollback, a page can begin before the cursor, also in partitions whose events come later.
-                var passed = at with
-                {
-                    Next = FindStart(events, next),
-                };
+                var passed = at with { Next = FindStart(events, next) };
                 foreach (var e in events)
                 {
                     passed = passed.After(e);

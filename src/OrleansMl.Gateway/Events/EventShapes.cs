@@ -26,8 +26,7 @@ internal static class EventShapes
             Key = request.Key,
             Type = request.Type ?? "",
             IsJson = request.DataBase64 is null,
-            Data =
-                request.DataBase64
+            Data = request.DataBase64
                 ?? (
                     request.Data is { } data
                         ? JsonSerializer.SerializeToUtf8Bytes(data)

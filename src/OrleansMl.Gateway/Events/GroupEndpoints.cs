@@ -23,13 +23,11 @@ internal static class GroupEndpoints
             .On(ResourceKind.Topic, "topic")
             .OwnerOnly();
         topic
-            .MapGet(
-                "/groups",
-                async (string topic, IConsumerGroups groups, HttpContext context) =>
-                    new ConsumerGroupList
-                    {
-                        Groups = await groups.ListAsync(topic, context.RequestAborted),
-                    }
+            .MapGet("/groups", async (string topic, IConsumerGroups groups, HttpContext context) =>
+                new ConsumerGroupList
+                {
+                    Groups = await groups.ListAsync(topic, context.RequestAborted),
+                }
             )
             .WithSummary("List a topic's consumer groups, including subscriptions and bridges");
         topic

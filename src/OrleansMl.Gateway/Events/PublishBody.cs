@@ -20,8 +20,7 @@ internal static class PublishBody
         if (TryReadUsual(json) is { Count: > 0 } events)
             return events;
 
-        var request =
-            DocumentJson.Read<PublishRequest>(json)
+        var request = DocumentJson.Read<PublishRequest>(json)
             ?? throw RequestException.Invalid("The body is null: expected a JSON object.");
         if (request.Events is not { Count: > 0 and <= EventChecks.MaxBatch })
             throw RequestException.Invalid(

@@ -27,10 +27,8 @@ internal static class TopicEndpoints
             .On(ResourceKind.Topic, "topic");
         topics.MapGet("", ListAsync).FiltersByProject().WithSummary("List topics");
         topics
-            .MapGet(
-                "/{topic}",
-                (string topic, IEventLog log, HttpContext context) =>
-                    log.GetTopicAsync(topic, context.RequestAborted)
+            .MapGet("/{topic}", (string topic, IEventLog log, HttpContext context) =>
+                log.GetTopicAsync(topic, context.RequestAborted)
             )
             .WithSummary("Show a topic");
         topics
@@ -40,17 +38,14 @@ internal static class TopicEndpoints
             .WithSummary("Create a topic or update its retention settings")
             .Accepts<TopicSpec>("application/json");
         topics
-            .MapDelete(
-                "/{topic}",
-                async (string topic, HttpContext context) =>
-                {
-                    await DeletionEndpoints.DeleteIfExistsAsync(
-                        context,
-                        new(DeletionKinds.Topic, topic)
-                    );
-                    return TypedResults.NoContent();
-                }
-            )
+            .MapDelete("/{topic}", async (string topic, HttpContext context) =>
+            {
+                await DeletionEndpoints.DeleteIfExistsAsync(
+                    context,
+                    new(DeletionKinds.Topic, topic)
+                );
+                return TypedResults.NoContent();
+            })
             .Needs(Permission.Operate, ModelScope.All)
             .Audited("topic.delete", "topic", "topic")
             .WithSummary("Delete a topic and its events");

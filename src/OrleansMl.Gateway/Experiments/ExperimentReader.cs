@@ -121,8 +121,7 @@ internal sealed class ExperimentReader(HttpContext context)
         foreach (var name in names)
         {
             // Lists show full names, whereas a script knows only the name within its project.
-            var experiment =
-                readable.Find(each => each.Name == name)
+            var experiment = readable.Find(each => each.Name == name)
                 ?? readable.Find(each => each.Name == _scope.FullName(name))
                 ?? throw new NotFoundException(
                     $"Experiment '{name}' was not found. List the experiments with 'oml experiment list'."

@@ -37,12 +37,10 @@ internal static class RunCsv
     }
 
     private static (string, Func<ExperimentRun, string>) MetricColumn(string key) =>
-        (
-            $"metrics.{key}",
-            run =>
-                run.Metrics.TryGetValue(key, out var value)
-                    ? value.ToString(CultureInfo.InvariantCulture)
-                    : ""
+        ($"metrics.{key}", run =>
+            run.Metrics.TryGetValue(key, out var value)
+                ? value.ToString(CultureInfo.InvariantCulture)
+                : ""
         );
 
     private static IEnumerable<(string, Func<ExperimentRun, string>)> TextColumns(

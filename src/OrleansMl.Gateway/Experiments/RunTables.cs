@@ -82,9 +82,8 @@ internal static class RunTables
     /// <summary>Returns a sort key that puts the main held-out scores first and learning curves last.</summary>
     public static (bool IsCurve, bool IsMinor, int Split) Rank(string metric)
     {
-        var split = Array.FindIndex(
-            HeldOutPrefixes,
-            prefix => metric.StartsWith(prefix, StringComparison.Ordinal)
+        var split = Array.FindIndex(HeldOutPrefixes, prefix =>
+            metric.StartsWith(prefix, StringComparison.Ordinal)
         );
         return (
             metric.StartsWith(MirroredRun.CurvePrefix, StringComparison.Ordinal),

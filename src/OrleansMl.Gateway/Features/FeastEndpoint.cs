@@ -87,8 +87,7 @@ internal static class FeastEndpoint
             context.Options.MaxBodyBytes,
             nameof(GatewayOptions.MaxBodyBytes)
         );
-        var body =
-            JsonSerializer.Deserialize<FeastBody>(bytes.Span, Json)
+        var body = JsonSerializer.Deserialize<FeastBody>(bytes.Span, Json)
             ?? throw RequestException.Invalid("The body is null: expected a JSON object.");
 
         if (body.Features is null || body.Features.Any(feature => feature is null))

@@ -34,9 +34,8 @@ internal static class DeviceEndpoints
                         .InvokeAsync(invocation, next)
             );
         devices
-            .MapPost(
-                "/devices",
-                (DeviceRegistrar registrar, HttpContext context) => registrar.HandleAsync(context)
+            .MapPost("/devices", (DeviceRegistrar registrar, HttpContext context) =>
+                registrar.HandleAsync(context)
             )
             .WithMetadata(AllowAnonymousDevice.Metadata)
             .WithSummary("Register a device, or renew its token using its secret")
@@ -45,9 +44,8 @@ internal static class DeviceEndpoints
             .Produces<DeviceRegistered>()
             .ProducesErrors(400, 401, 403);
         devices
-            .MapPost(
-                "/check-in",
-                (CheckInEndpoint checkIn, HttpContext context) => checkIn.HandleAsync(context)
+            .MapPost("/check-in", (CheckInEndpoint checkIn, HttpContext context) =>
+                checkIn.HandleAsync(context)
             )
             .WithMetadata(QuickEndpoint.Metadata)
             .WithSummary("Request a task")
@@ -59,10 +57,8 @@ internal static class DeviceEndpoints
         MapJobs(devices.MapGroup("/jobs/{job}"));
         MapModels(devices.MapGroup("/models/{reference}"));
         var task = devices.MapGroup("/tasks/{task}");
-        task.MapGet(
-                "/plan",
-                (string task, WeightsEndpoint endpoint, HttpContext context) =>
-                    endpoint.PlanAsync(task, context)
+        task.MapGet("/plan", (string task, WeightsEndpoint endpoint, HttpContext context) =>
+                endpoint.PlanAsync(task, context)
             )
             .WithSummary("Get a task's specification again")
             .Produces<DevicePlan>()
@@ -105,10 +101,8 @@ internal static class DeviceEndpoints
             .Produces(StatusCodes.Status200OK)
             .Accepts<Stream>(Tensors, "*/*")
             .ProducesErrors(401, 403, 409, 422);
-        task.MapPut(
-                "/update",
-                (string task, UpdateEndpoint endpoint, HttpContext context) =>
-                    endpoint.TakeAsync(task, context)
+        task.MapPut("/update", (string task, UpdateEndpoint endpoint, HttpContext context) =>
+                endpoint.TakeAsync(task, context)
             )
             .WithSummary("Upload an update, whole or in chunks")
             .TakesQuery("sha256", "The whole update's SHA-256.", isRequired: true)
@@ -121,14 +115,11 @@ internal static class DeviceEndpoints
     // The handler checks the token itself, because a barred device may ask to be forgotten too.
     private static void MapForget(RouteGroupBuilder devices) =>
         devices
-            .MapPost(
-                "/forget",
-                async (DeviceAccess access, HttpContext context) =>
-                {
-                    await access.ForgetCallerAsync(context);
-                    return Results.Text("{}", "application/json");
-                }
-            )
+            .MapPost("/forget", async (DeviceAccess access, HttpContext context) =>
+            {
+                await access.ForgetCallerAsync(context);
+                return Results.Text("{}", "application/json");
+            })
             .WithMetadata(AllowAnonymousDevice.Metadata)
             .WithSummary("Erase the calling device's labels and history, and keep it out")
             .WithName("forgetDevice")
@@ -138,10 +129,8 @@ internal static class DeviceEndpoints
 
     private static void MapJobs(RouteGroupBuilder jobs)
     {
-        jobs.MapGet(
-                "/model",
-                async (string job, DeviceModels models, HttpContext context) =>
-                    Uncached(await models.GetModelAsync(job, DeviceCaller.CallOf(context)), context)
+        jobs.MapGet("/model", async (string job, DeviceModels models, HttpContext context) =>
+                Uncached(await models.GetModelAsync(job, DeviceCaller.CallOf(context)), context)
             )
             .WithSummary("Get a job's current model, also after the job has ended")
             .WithName("getDeviceModel")
@@ -163,13 +152,11 @@ internal static class DeviceEndpoints
     private static void MapModels(RouteGroupBuilder aliases)
     {
         aliases
-            .MapGet(
-                "",
-                async (string reference, DeviceModels models, HttpContext context) =>
-                    Uncached(
-                        await models.GetAliasedAsync(reference, DeviceCaller.CallOf(context)),
-                        context
-                    )
+            .MapGet("", async (string reference, DeviceModels models, HttpContext context) =>
+                Uncached(
+                    await models.GetAliasedAsync(reference, DeviceCaller.CallOf(context)),
+                    context
+                )
             )
             .WithSummary("Get the device's version of MODEL@ALIAS, and the model's current job")
             .WithName("getPublishedModel")

@@ -107,10 +107,8 @@ internal sealed class DeviceOperations(
         );
         context.Response.Headers.CacheControl = "no-store";
         return new DevicesResponse([
-            .. devices.Zip(
-                secrets,
-                (device, secret) =>
-                    new NewDevice(device.Number, secret, registrar.Issue(device).Token)
+            .. devices.Zip(secrets, (device, secret) =>
+                new NewDevice(device.Number, secret, registrar.Issue(device).Token)
             ),
         ]);
     }

@@ -37,9 +37,8 @@ internal static class FederatedDeviceEndpoints
             "Erase a device's labels and history, and keep it out until it rejoins"
         );
         federated
-            .MapPost(
-                "/enrolments",
-                (DeviceOperations devices, HttpContext context) => devices.EnrolAsync(context)
+            .MapPost("/enrolments", (DeviceOperations devices, HttpContext context) =>
+                devices.EnrolAsync(context)
             )
             .Needs(OperationAccess.EnrollDevices)
             .Audited("federated.enrolment.issue", "federated-enrolment")
@@ -47,9 +46,8 @@ internal static class FederatedDeviceEndpoints
             .Accepts<EnrolmentRequest>("application/json")
             .Produces<EnrolmentResponse>(StatusCodes.Status201Created);
         federated
-            .MapPost(
-                "/devices",
-                (DeviceOperations devices, HttpContext context) => devices.RegisterAsync(context)
+            .MapPost("/devices", (DeviceOperations devices, HttpContext context) =>
+                devices.RegisterAsync(context)
             )
             .Audited("federated.device.register", Kind)
             .WithSummary("Register up to 10,000 devices at once")

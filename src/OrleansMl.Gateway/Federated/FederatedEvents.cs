@@ -25,10 +25,8 @@ internal sealed partial class FederatedEvents(
         var cancellationToken = context.RequestAborted;
         using var stream = streams.Open(context);
         await stream.StartAsync(cancellationToken);
-        var retry = new WatchRetry(
-            MaxRetries,
-            time,
-            (error, attempt) => LogRetrying(error, job.Spec.Name, attempt)
+        var retry = new WatchRetry(MaxRetries, time, (error, attempt) =>
+            LogRetrying(error, job.Spec.Name, attempt)
         );
         try
         {
@@ -70,10 +68,9 @@ internal sealed partial class FederatedEvents(
     {
         while (true)
         {
-            var next =
-                await grains
-                    .GetGrain<IFederatedJobGrain>(seen.Spec.Name)
-                    .WaitAsync(seen.Revision, cancellationToken)
+            var next = await grains
+                .GetGrain<IFederatedJobGrain>(seen.Spec.Name)
+                .WaitAsync(seen.Revision, cancellationToken)
                 ?? throw new NotFoundException(
                     $"Federated job '{seen.Spec.Name}' no longer exists."
                 );

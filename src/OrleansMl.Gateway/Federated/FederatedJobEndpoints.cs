@@ -78,20 +78,16 @@ internal static class FederatedJobEndpoints
             .WithSummary("Follow a federated job as Server-Sent Events")
             .WithName("followFederatedJob")
             .Produces<FederatedJobSnapshot>(StatusCodes.Status200OK, "text/event-stream");
-        Command(
-            "pause",
-            "Pause a federated job after its open round ends",
-            (job, token) => job.PauseAsync(token)
+        Command("pause", "Pause a federated job after its open round ends", (job, token) =>
+            job.PauseAsync(token)
         );
         Command(
             "resume",
             "Resume a paused, failed or cancelled job from its latest weights",
             (job, token) => job.ResumeAsync(token)
         );
-        Command(
-            "cancel",
-            "Cancel a federated job and discard its open round",
-            (job, token) => job.CancelAsync(token)
+        Command("cancel", "Cancel a federated job and discard its open round", (job, token) =>
+            job.CancelAsync(token)
         );
 
         void Command(
@@ -99,17 +95,14 @@ internal static class FederatedJobEndpoints
             string summary,
             Func<IFederatedJobGrain, CancellationToken, Task<FederatedJobSnapshot>> run
         ) =>
-            jobs.MapPost(
-                    $"/{{job}}/{name}",
-                    async (string job, HttpContext context) =>
-                    {
-                        await FindAsync(job, context);
-                        return await run(
-                            context.Grain<IFederatedJobGrain>(job),
-                            context.RequestAborted
-                        );
-                    }
-                )
+            jobs.MapPost($"/{{job}}/{name}", async (string job, HttpContext context) =>
+                {
+                    await FindAsync(job, context);
+                    return await run(
+                        context.Grain<IFederatedJobGrain>(job),
+                        context.RequestAborted
+                    );
+                })
                 .Needs(OperationAccess.ControlFederatedJob)
                 .Audited($"federated.{name}", Kind, "job")
                 .WithSummary(summary)
@@ -121,8 +114,7 @@ internal static class FederatedJobEndpoints
     public static async Task<FederatedJobSnapshot> FindAsync(string job, HttpContext context)
     {
         QueryReading.Name(job, "federated job");
-        var found =
-            await context.Grain<IFederatedJobGrain>(job).GetAsync(context.RequestAborted)
+        var found = await context.Grain<IFederatedJobGrain>(job).GetAsync(context.RequestAborted)
             ?? throw new NotFoundException($"Federated job '{job}' was not found.");
         Caller.RequireModel(context, found.Spec.Model.RegisterAs);
         return found;
@@ -230,10 +222,9 @@ internal static class FederatedJobEndpoints
         var seen = QueryReading.OptionalInteger(context.Request, "wait", 0, int.MaxValue);
         var found = await FindAsync(job, context);
         if (seen == found.Revision)
-            found =
-                await context
-                    .Grain<IFederatedJobGrain>(job)
-                    .WaitAsync(found.Revision, context.RequestAborted)
+            found = await context
+                .Grain<IFederatedJobGrain>(job)
+                .WaitAsync(found.Revision, context.RequestAborted)
                 ?? found;
         context.Response.Headers.ETag = $"\"{found.Revision}\"";
         return found;

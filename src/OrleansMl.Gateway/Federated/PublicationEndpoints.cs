@@ -109,8 +109,7 @@ internal static class PublicationEndpoints
             alias,
             aborted
         );
-        var version =
-            published.Stable
+        var version = published.Stable
             ?? throw new NotFoundException($"The alias '{model}@{alias}' was not found.");
         if (version.Files is null)
             throw new ConflictException(

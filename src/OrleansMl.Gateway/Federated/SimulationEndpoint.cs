@@ -127,10 +127,9 @@ internal sealed class SimulationEndpoint(
             context
         );
 
-        var dataset =
-            await context
-                .Grain<IDatasetGrain>(reference.Name)
-                .GetVersionAsync(reference.Version, context.RequestAborted)
+        var dataset = await context
+            .Grain<IDatasetGrain>(reference.Name)
+            .GetVersionAsync(reference.Version, context.RequestAborted)
             ?? throw new NotFoundException(
                 $"Dataset {reference}, named in data.name, was not found. Import it first."
             );

@@ -61,18 +61,16 @@ internal static class FlowEndpoints
             .MapGet("/{flow}", GetAsync)
             .WithSummary("Show a flow, its triggers and their recent outcomes");
         flows
-            .MapPost(
-                "/{flow}/pause",
-                (string flow, HttpContext context) => PauseAsync(flow, true, context)
+            .MapPost("/{flow}/pause", (string flow, HttpContext context) =>
+                PauseAsync(flow, true, context)
             )
             .Needs(OperationAccess.ControlFlow)
             .Audited("flow.pause", "flow", "flow")
             .WithSummary("Pause a flow")
             .TakesNoBody();
         flows
-            .MapPost(
-                "/{flow}/resume",
-                (string flow, HttpContext context) => PauseAsync(flow, false, context)
+            .MapPost("/{flow}/resume", (string flow, HttpContext context) =>
+                PauseAsync(flow, false, context)
             )
             .Needs(OperationAccess.ControlFlow)
             .Audited("flow.resume", "flow", "flow")

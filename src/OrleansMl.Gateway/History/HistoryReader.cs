@@ -30,11 +30,9 @@ internal sealed class HistoryReader(
     private static readonly TimeSpan LookupLifetime = TimeSpan.FromSeconds(2);
 
     private readonly SharedReads<(HistoryScope, HistorySubject?, HistoryRange), Loaded> _histories =
-        new(
-            time,
-            (loaded, age) =>
-                age < TimeSpan.FromSeconds(loaded.Rows / RowsPerCachedSecond)
-                || (loaded.Revision == recorder.Revision && age < options.Value.SamplePeriod)
+        new(time, (loaded, age) =>
+            age < TimeSpan.FromSeconds(loaded.Rows / RowsPerCachedSecond)
+            || (loaded.Revision == recorder.Revision && age < options.Value.SamplePeriod)
         );
 
     private readonly SharedReads<Loaded, IReadOnlyDictionary<string, long>> _current = new(

@@ -51,14 +51,12 @@ internal static class LearnerEndpoints
             .WithSummary("Show what saving a definition would do to a learner's keys")
             .Accepts<LearnerSpec>("application/json", "application/yaml");
         learners
-            .MapGet(
-                "",
-                (string topic, string learner, ILearners service, HttpContext context) =>
-                    service.GetAsync(
-                        new(topic, learner),
-                        QueryReading.Integer(context.Request, "top", 0, 0, 100),
-                        context.RequestAborted
-                    )
+            .MapGet("", (string topic, string learner, ILearners service, HttpContext context) =>
+                service.GetAsync(
+                    new(topic, learner),
+                    QueryReading.Integer(context.Request, "top", 0, 0, 100),
+                    context.RequestAborted
+                )
             )
             .WithName("getLearner")
             .WithSummary("Show a learner's keys, lag and progressive scores")
@@ -91,10 +89,8 @@ internal static class LearnerEndpoints
             LazyThreadSafetyMode.PublicationOnly
         );
         learners
-            .MapPost(
-                "/predict",
-                (string topic, string learner, HttpContext context) =>
-                    PredictAsync(new(topic, learner), keys.Value, context)
+            .MapPost("/predict", (string topic, string learner, HttpContext context) =>
+                PredictAsync(new(topic, learner), keys.Value, context)
             )
             .Needs(Permission.Predict, ModelScope.All)
             .WithMetadata(QuickEndpoint.Metadata)

@@ -106,8 +106,8 @@ internal static class LineageEndpoints
             );
 
         return (await GetLabelingAsync(labeling, context))
-                .Functions.FirstOrDefault(each => each.Name == function)
-                ?.Id
+            .Functions.FirstOrDefault(each => each.Name == function)
+            ?.Id
             ?? throw new NotFoundException(
                 $"The labeling '{labeling}' has no function '{function}'."
             );

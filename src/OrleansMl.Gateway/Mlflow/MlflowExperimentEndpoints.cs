@@ -106,14 +106,13 @@ internal static class MlflowExperimentEndpoints
         AuditTrail.AddDetail(call.Context, "", $"experiment/{fullName}");
         Caller.Require(call.Context, ResourceKind.Experiment, fullName);
 
-        var experiment =
-            await call.Scope.Store.CreateExperimentAsync(
-                project,
-                fullName,
-                location,
-                tags,
-                call.Aborted
-            ) ?? throw NameTaken(name);
+        var experiment = await call.Scope.Store.CreateExperimentAsync(
+            project,
+            fullName,
+            location,
+            tags,
+            call.Aborted
+        ) ?? throw NameTaken(name);
         return new { ExperimentId = await call.Scope.DisplayIdAsync(experiment.Id) };
     }
 

@@ -43,11 +43,8 @@ internal static class MlflowLoggingEndpoints
         );
 
         void MapBatch(string name, string summary, Func<MlflowFields, RunBatch> read) =>
-            routes.MapMlflow(
-                $"POST runs/{name}",
-                Permission.Train,
-                summary,
-                call => LogAsync(call, call.RunId(), read(call.Fields))
+            routes.MapMlflow($"POST runs/{name}", Permission.Train, summary, call =>
+                LogAsync(call, call.RunId(), read(call.Fields))
             );
     }
 
@@ -184,8 +181,7 @@ internal static class MlflowLoggingEndpoints
 
         string Append(string? tag)
         {
-            var history =
-                Parse<JsonArray>(tag ?? "[]")
+            var history = Parse<JsonArray>(tag ?? "[]")
                 ?? throw new InvalidInputException(
                     $"The tag {TrackingTags.ModelHistory} of run {id} is not a JSON list. Delete the tag."
                 );
@@ -198,8 +194,7 @@ internal static class MlflowLoggingEndpoints
     /// <summary>Returns the part of an MLmodel document that the history tag keeps.</summary>
     private static JsonObject HistoryEntry(string modelJson)
     {
-        var model =
-            Parse<JsonObject>(modelJson)
+        var model = Parse<JsonObject>(modelJson)
             ?? throw new InvalidInputException(
                 "Malformed model info: model_json is not a JSON object."
             );

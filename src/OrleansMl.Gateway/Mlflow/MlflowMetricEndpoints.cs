@@ -79,8 +79,7 @@ internal static class MlflowMetricEndpoints
                 $"GetMetricHistoryBulk request cannot specify more than {MaxRuns} run_ids, got {ids.Count}."
             );
 
-        var key =
-            call.Fields.NonEmptyText("metric_key")
+        var key = call.Fields.NonEmptyText("metric_key")
             ?? throw new InvalidInputException(
                 "GetMetricHistoryBulk request must specify a metric_key."
             );

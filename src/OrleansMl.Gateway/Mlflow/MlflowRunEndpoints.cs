@@ -22,19 +22,13 @@ internal static class MlflowRunEndpoints
             UpdateAsync
         );
         routes
-            .MapMlflow(
-                "POST runs/delete",
-                Permission.Train,
-                "Delete a tracked run",
-                call => SetDeletedAsync(call, true)
+            .MapMlflow("POST runs/delete", Permission.Train, "Delete a tracked run", call =>
+                SetDeletedAsync(call, true)
             )
             .Audited("tracked-run.delete", "experiment");
         routes
-            .MapMlflow(
-                "POST runs/restore",
-                Permission.Train,
-                "Restore a deleted run",
-                call => SetDeletedAsync(call, false)
+            .MapMlflow("POST runs/restore", Permission.Train, "Restore a deleted run", call =>
+                SetDeletedAsync(call, false)
             )
             .Audited("tracked-run.restore", "experiment");
     }

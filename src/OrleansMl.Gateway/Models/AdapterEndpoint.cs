@@ -108,15 +108,13 @@ internal static class AdapterEndpoint
             var weights = await AcquireAsync(current.Weights!.Value, context);
             runs.Add(new AdapterRun(plan!.Graph!, weights.Path));
 
-            var id =
-                current.Lineage.Parent
+            var id = current.Lineage.Parent
                 ?? current.Lineage.Bundle?.Parent
                 ?? throw Reject($"the version that {current.Id} started from is unknown");
             if (id == wanted)
                 return (runs, id.ToString());
 
-            current =
-                await FindParentAsync(current, context)
+            current = await FindParentAsync(current, context)
                 ?? throw RejectAncestor(
                     id,
                     "was deleted, is in another cluster, or is not readable with this key"

@@ -25,8 +25,7 @@ internal static class HistoryReading
     )
     {
         var grain = grains.GetGrain<IModelGrain>(model);
-        var snapshot =
-            await grain.GetAsync(cancellationToken)
+        var snapshot = await grain.GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var numbers = snapshot.Versions().Where(snapshot.IsServable).ToList();
         var read = await Task.WhenAll(

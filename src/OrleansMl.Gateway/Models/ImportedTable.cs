@@ -56,8 +56,9 @@ internal static class ImportedTable
                 $"target: '{target}' is one of the model's input columns, so it cannot also be the target."
             );
 
-        var predicted =
-            signature.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput)
+        var predicted = signature.Outputs.FirstOrDefault(output =>
+            output.Name == signature.LabelOutput
+        )
             ?? signature.Outputs.FirstOrDefault(output => output.Shape is [_] or [_, 1])
             ?? signature.Outputs.FirstOrDefault(output =>
                 output.Shape is [_, var width] && width == signature.ClassLabels.Count

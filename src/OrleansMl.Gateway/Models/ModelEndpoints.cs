@@ -434,8 +434,8 @@ internal static class ModelEndpoints
         var snapshot = await FindAsync(model, context);
         var version = ModelRoutes.Resolve(snapshot, reference).Version;
         return await context
-                .Grain<IModelGrain>(model)
-                .GetVersionAsync(version, context.RequestAborted)
+            .Grain<IModelGrain>(model)
+            .GetVersionAsync(version, context.RequestAborted)
             ?? throw new NotFoundException($"Model version {model}@{version} was not found.");
     }
 

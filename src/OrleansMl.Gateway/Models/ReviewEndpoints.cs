@@ -111,8 +111,7 @@ internal static class ReviewEndpoints
 
     private static async Task<int> NumberAsync(string model, string reference, HttpContext context)
     {
-        var snapshot =
-            await Grain(model, context).GetAsync(context.RequestAborted)
+        var snapshot = await Grain(model, context).GetAsync(context.RequestAborted)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var version = ModelRoutes.NumberOf(snapshot, reference);
         // The audited path may only say "latest".

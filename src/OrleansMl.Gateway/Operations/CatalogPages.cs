@@ -70,9 +70,8 @@ internal static class CatalogPages
             );
             found.AddRange(
                 rows.Where(row =>
-                        Array.TrueForAll(
-                            all,
-                            word => row.Summary.Contains(word, StringComparison.OrdinalIgnoreCase)
+                        Array.TrueForAll(all, word =>
+                            row.Summary.Contains(word, StringComparison.OrdinalIgnoreCase)
                         )
                     )
                     .Select(CatalogPaging.ToItem)

@@ -82,9 +82,8 @@ internal sealed class MlflowDialect
 
     private static string DescribeMissingRoute(HttpRequest request)
     {
-        var (_, feature) = Array.Find(
-            Unsupported,
-            each => request.Path.Value!.Contains(each.Fragment, StringComparison.Ordinal)
+        var (_, feature) = Array.Find(Unsupported, each =>
+            request.Path.Value!.Contains(each.Fragment, StringComparison.Ordinal)
         );
         var problem = feature is null
             ? "has no such MLflow endpoint"

@@ -84,10 +84,10 @@ internal static class RequestBodies
         RequireJson(context.Request);
         using var body = await ReadAsync(context, limit, nameof(GatewayOptions.MaxBodyBytes));
         return (
-                areOthersPassedOver
-                    ? JsonSerializer.Deserialize<T>(body.Span, ContractsJson.Options)
-                    : DocumentJson.Read<T>(body.Span)
-            ) ?? throw RequestException.Invalid("The body is null: expected a JSON object.");
+            areOthersPassedOver
+                ? JsonSerializer.Deserialize<T>(body.Span, ContractsJson.Options)
+                : DocumentJson.Read<T>(body.Span)
+        ) ?? throw RequestException.Invalid("The body is null: expected a JSON object.");
     }
 
     /// <summary>Requires the content type to be JSON or absent.</summary>

@@ -75,8 +75,7 @@ internal static class ReportEndpoints
             ? QueryReading.Flag(context.Request, "full")
             : null;
         var id = await ResolveAsync(model, reference, context);
-        var summary =
-            await reports.FindAsync(id, full, context.RequestAborted)
+        var summary = await reports.FindAsync(id, full, context.RequestAborted)
             ?? throw new NotFoundException(
                 $"{id} has no {(full == true ? "full " : "")}report yet. To compute it, run 'oml model report {id}{(full == true ? " --full" : "")}' or submit a task of the kind 'report'."
             );
@@ -103,10 +102,9 @@ internal static class ReportEndpoints
         HttpContext context
     )
     {
-        var snapshot =
-            await context
-                .Grain<IModelGrain>(QueryReading.Name(model, "model"))
-                .GetAsync(context.RequestAborted)
+        var snapshot = await context
+            .Grain<IModelGrain>(QueryReading.Name(model, "model"))
+            .GetAsync(context.RequestAborted)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var version = ModelRoutes.NumberOf(snapshot, reference);
         return snapshot.IsServable(version)

@@ -248,8 +248,7 @@ internal static class JobEndpoints
     public static async Task<InferenceJobSnapshot> FindAsync(string id, HttpContext context)
     {
         QueryReading.Name(id, "job");
-        var job =
-            await context.Grain<IInferenceJobGrain>(id).GetAsync(context.RequestAborted)
+        var job = await context.Grain<IInferenceJobGrain>(id).GetAsync(context.RequestAborted)
             ?? throw new NotFoundException($"Job '{id}' was not found.");
         Caller.RequireModel(context, job.Spec.Model.Name);
         return job;

@@ -21,8 +21,7 @@ internal sealed class BinaryTensors(ReadOnlyMemory<byte> bytes, TensorMemory mem
             );
         var data = _rest[..(int)size];
         _rest = _rest[(int)size..];
-        var element =
-            TensorDatatypes.SizeOf(datatype)
+        var element = TensorDatatypes.SizeOf(datatype)
             ?? throw new InvalidInputException(
                 $"input '{name}': the datatype '{datatype}' is not supported. Use {TensorElements.AllNames}. Binary inputs can also use BF16."
             );

@@ -36,16 +36,12 @@ internal static class InferenceEndpoints
             .MapGroup("/v2")
             .WithTags("Open Inference Protocol v2")
             .Needs(Permission.Predict | Permission.Read, ModelScope.Route);
-        v2.MapGet(
-                "/",
-                (IOptions<GatewayOptions> options) =>
-                    new ServerMetadata
-                    {
-                        Name = options.Value.ServerName,
-                        Version = ClusterStatusReader.Version,
-                        Extensions = Extensions,
-                    }
-            )
+        v2.MapGet("/", (IOptions<GatewayOptions> options) => new ServerMetadata
+                {
+                    Name = options.Value.ServerName,
+                    Version = ClusterStatusReader.Version,
+                    Extensions = Extensions,
+                })
             .Needs(Permission.Predict | Permission.Read)
             .FiltersByProject()
             .WithName("getServerMetadata")
@@ -95,10 +91,8 @@ internal static class InferenceEndpoints
         );
         var options = services.GetRequiredService<IOptions<GatewayOptions>>();
 
-        var infer = v2.MapPost(
-                "/models/{model}/infer",
-                (string model, HttpContext context) =>
-                    InferAsync(model, "", service.Value, options, context)
+        var infer = v2.MapPost("/models/{model}/infer", (string model, HttpContext context) =>
+                InferAsync(model, "", service.Value, options, context)
             )
             .WithName("inferModel")
             .WithSummary("Run the champion version, or the newest version if there is no champion");

@@ -42,10 +42,8 @@ internal static class PredictEndpoints
         var options = routes.ServiceProvider.GetRequiredService<IOptions<GatewayOptions>>();
 
         models
-            .MapPost(
-                "/{model}/predict",
-                (string model, HttpContext context) =>
-                    PredictAsync(model, "", service.Value, options, context)
+            .MapPost("/{model}/predict", (string model, HttpContext context) =>
+                PredictAsync(model, "", service.Value, options, context)
             )
             .WithMetadata(QuickEndpoint.Metadata, ServedCall.Metadata)
             .WithSummary(

@@ -24,8 +24,7 @@ internal static class RawInferenceRequest
             throw Invalid(
                 $"the model has {inputs.Length} inputs, but a raw binary request can hold only one. Send JSON, optionally followed by binary tensors."
             );
-        var size =
-            TensorDatatypes.SizeOf(input.Datatype)
+        var size = TensorDatatypes.SizeOf(input.Datatype)
             ?? throw Invalid($"input '{input.Name}' has the unknown datatype {input.Datatype}.");
         return new ParsedInferenceRequest(
             new InferenceRequest

@@ -111,8 +111,7 @@ internal static class ServingPolicyEndpoints
             new ServingPolicyChange
             {
                 CommandId = CommandIds.Take(request.CommandId),
-                Policy =
-                    request.Policy
+                Policy = request.Policy
                     ?? throw RequestException.Invalid("policy: expected an object, got null."),
                 Expected = request.Expected,
                 By = Caller.Name(context),

@@ -44,9 +44,8 @@ internal static class TopClasses
                 order[i] = i;
             }
             // Break ties by the lower class index.
-            Array.Sort(
-                order,
-                (a, b) => scores[a] != scores[b] ? scores[a].CompareTo(scores[b]) : a.CompareTo(b)
+            Array.Sort(order, (a, b) =>
+                scores[a] != scores[b] ? scores[a].CompareTo(scores[b]) : a.CompareTo(b)
             );
             foreach (var index in order.AsSpan(0, best))
             {

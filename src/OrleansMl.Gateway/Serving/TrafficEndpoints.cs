@@ -125,8 +125,7 @@ internal static class TrafficEndpoints
     private static async Task<FeedbackResult> FeedbackAsync(string model, HttpContext context)
     {
         var request = await RequestBodies.ReadJsonAsync<FeedbackRequest>(context);
-        var outcomes =
-            request.Outcomes
+        var outcomes = request.Outcomes
             ?? throw RequestException.Invalid("outcomes: expected an array, got null.");
         var grain = await context.OfModelAsync<IModelTrafficGrain>(model);
         return await grain.FeedbackAsync(outcomes, context.RequestAborted);

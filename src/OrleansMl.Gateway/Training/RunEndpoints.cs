@@ -325,8 +325,7 @@ internal static class RunEndpoints
     private static async Task<TrainingRunSnapshot> FindAsync(string id, HttpContext context)
     {
         QueryReading.Name(id, "training run");
-        var run =
-            await context.Grain<ITrainingRunGrain>(id).GetAsync(context.RequestAborted)
+        var run = await context.Grain<ITrainingRunGrain>(id).GetAsync(context.RequestAborted)
             ?? throw new NotFoundException($"Training run '{id}' was not found.");
         Caller.RequireModel(context, run.Spec.Model);
         return run;

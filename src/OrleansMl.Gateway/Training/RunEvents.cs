@@ -75,10 +75,8 @@ internal sealed partial class RunEvents(
     {
         try
         {
-            var retry = new WatchRetry(
-                MaxRetries,
-                time,
-                (error, attempt) => LogRetrying(error, id.Value, attempt)
+            var retry = new WatchRetry(MaxRetries, time, (error, attempt) =>
+                LogRetrying(error, id.Value, attempt)
             );
             await retry.ExecuteAsync(
                 async token =>

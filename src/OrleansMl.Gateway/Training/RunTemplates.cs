@@ -32,10 +32,9 @@ internal static class RunTemplates
                     : throw new InvalidInputException(
                         $"'{request.Dataset}' is not a valid dataset reference: expected name, name@3 or name@latest."
                     );
-        var dataset =
-            await context
-                .Grain<IDatasetGrain>(name)
-                .GetVersionAsync(version, context.RequestAborted)
+        var dataset = await context
+            .Grain<IDatasetGrain>(name)
+            .GetVersionAsync(version, context.RequestAborted)
             ?? throw new NotFoundException(
                 $"Dataset '{request.Dataset}' was not found. Import it first."
             );

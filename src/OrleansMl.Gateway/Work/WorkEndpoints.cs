@@ -79,19 +79,15 @@ internal static class WorkEndpoints
                 "For long polling: the revision number of the task status that you last received. The server waits up to about 15 seconds for a newer revision before it responds.",
                 JsonSchemaType.Integer
             );
-        work.MapPost(
-                "/{name}/cancel",
-                (string name, HttpContext context) =>
-                    Grain(name, context).CancelAsync(context.RequestAborted)
+        work.MapPost("/{name}/cancel", (string name, HttpContext context) =>
+                Grain(name, context).CancelAsync(context.RequestAborted)
             )
             .Needs(OperationAccess.ControlTask)
             .Audited("work.cancel", "work", "name")
             .WithSummary("Cancel a task")
             .TakesNoBody();
-        work.MapPost(
-                "/{name}/resume",
-                (string name, HttpContext context) =>
-                    Grain(name, context).ResumeAsync(context.RequestAborted)
+        work.MapPost("/{name}/resume", (string name, HttpContext context) =>
+                Grain(name, context).ResumeAsync(context.RequestAborted)
             )
             .Needs(OperationAccess.ControlTask)
             .Audited("work.resume", "work", "name")
@@ -120,8 +116,7 @@ internal static class WorkEndpoints
         // Check here: the grain sees this silo as the caller, and silos may submit any task kind.
         var kind = WorkKind.Find(kinds.All, name, fromOutside: true);
         var request = context.Request;
-        var id =
-            QueryReading.Text(request, "workId")
+        var id = QueryReading.Text(request, "workId")
             ?? Invariant(
                 $"{name}-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}"
             );
@@ -167,8 +162,7 @@ internal static class WorkEndpoints
         var files = (await FindAsync(name, seen: null, context)).Files;
         // Routing leaves an escaped slash as it is.
         file = file.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
-        var found =
-            files.FirstOrDefault(each => each.Name == file)
+        var found = files.FirstOrDefault(each => each.Name == file)
             ?? throw new NotFoundException(
                 $"Task '{name}' has no file '{file}'. Available files: {string.Join(", ", files.Take(MaxListed).Select(each => each.Name).DefaultIfEmpty("none"))}."
             );
@@ -184,10 +178,10 @@ internal static class WorkEndpoints
     {
         var grain = Grain(name, context);
         return await (
-                seen is { } revision
-                    ? grain.WaitAsync(revision, context.RequestAborted)
-                    : grain.GetAsync(context.RequestAborted)
-            )
+            seen is { } revision
+                ? grain.WaitAsync(revision, context.RequestAborted)
+                : grain.GetAsync(context.RequestAborted)
+        )
             ?? throw new NotFoundException($"Task '{name}' was not found.");
     }
 

@@ -25,10 +25,7 @@ internal sealed class DatasetProtection(string name, Derivations derivations, IP
             await RequireUnusedAsync(state, cancellationToken);
 
         // Rounding the count again at every change would trace how the dataset grows.
-        policy = policy with
-        {
-            Rows = policy.Rows ?? state.Privacy?.Policy.Rows,
-        };
+        policy = policy with { Rows = policy.Rows ?? state.Privacy?.Policy.Rows };
         if (state.Versions is [.., var newest])
             policy = PrivacyPolicies.WithRows(policy, newest.Splits.GetValueOrDefault("train"));
 

@@ -28,10 +28,9 @@ internal sealed class TopicGrain(
     )
     {
         var topic = this.GetPrimaryKeyString();
-        return relay?.Value.RunAsync(
-                Publish,
-                peer => peer.PublishAsync(topic, events, cancellationToken)
-            )
+        return relay?.Value.RunAsync(Publish, peer =>
+            peer.PublishAsync(topic, events, cancellationToken)
+        )
             ?? Publish();
 
         Task<IReadOnlyList<EventReceipt>> Publish() =>

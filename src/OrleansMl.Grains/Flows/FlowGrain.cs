@@ -171,8 +171,7 @@ internal sealed partial class FlowGrain(
             );
             request = request with
             {
-                SourceRunId =
-                    request.SourceRunId
+                SourceRunId = request.SourceRunId
                     ?? State.Job
                     ?? throw new InvalidInputException(
                         $"Flow '{Name}' has not run yet, so it cannot start at step '{from}'. Run the whole flow first, so that the earlier steps have results to reuse."

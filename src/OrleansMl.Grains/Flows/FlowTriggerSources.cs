@@ -24,8 +24,7 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, CycleTriggers cyc
     {
         var values = new Dictionary<string, string>();
         foreach (var trigger in plan.Document.Triggers)
-            values[trigger.Key] =
-                seen.GetValueOrDefault(trigger.Key)
+            values[trigger.Key] = seen.GetValueOrDefault(trigger.Key)
                 ?? (await FindAsync(trigger, "", cancellationToken))?.Seen
                 ?? "";
         return values;
@@ -55,8 +54,7 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, CycleTriggers cyc
         CancellationToken cancellationToken
     )
     {
-        var snapshot =
-            await grains.GetGrain<IDatasetGrain>(dataset).GetAsync(cancellationToken)
+        var snapshot = await grains.GetGrain<IDatasetGrain>(dataset).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Dataset '{dataset}' was not found.");
         var blocked = snapshot
             .Verdicts.Where(verdict => verdict.IsBlocked)

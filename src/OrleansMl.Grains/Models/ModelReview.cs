@@ -55,8 +55,7 @@ internal sealed class ModelReview(string name, TimeProvider time)
         string caller
     )
     {
-        var proposal =
-            FindProposal(state, version)
+        var proposal = FindProposal(state, version)
             ?? throw new NotFoundException(
                 $"{name}@{version} has not been proposed for approval; run 'oml model propose {name}@{version}' first."
             );

@@ -248,8 +248,7 @@ internal sealed class RegistrationPlanner(
         CancellationToken cancellationToken
     )
     {
-        var current =
-            ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias)
+        var current = ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias)
             ?? FindImplicitChampion(registration);
         return current is { } number && state.ToSnapshot(name).IsServable(number)
             ? await readVersion(number, cancellationToken)
@@ -315,8 +314,8 @@ internal sealed class RegistrationPlanner(
     )
     {
         var model = state.ToSnapshot(name);
-        var number =
-            ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias) ?? model.LatestVersion;
+        var number = ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias)
+            ?? model.LatestVersion;
         return registration.Lineage.Bundle is not null && number > 0 && model.IsServable(number)
             ? await readVersion(number, cancellationToken)
             : null;

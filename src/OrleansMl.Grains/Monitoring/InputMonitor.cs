@@ -153,9 +153,8 @@ internal sealed partial class InputMonitor(
         var missing = InputAlerts.NameOf(IncidentCause.MissingValues);
         List<AlertSnapshot> alerts =
         [
-            .. active.UnionBy(
-                found.Alerts.Where(alert => alert.Cause == missing),
-                alert => alert.Id
+            .. active.UnionBy(found.Alerts.Where(alert => alert.Cause == missing), alert =>
+                alert.Id
             ),
         ];
         return alerts.Count == active.Count ? state : Apply(state, active, alerts);
@@ -190,9 +189,8 @@ internal sealed partial class InputMonitor(
         ];
         List<AlertSnapshot> wanted =
         [
-            .. next.ExceptBy(
-                state.Alerts.Except(active).Select(alert => alert.Id),
-                alert => alert.Id
+            .. next.ExceptBy(state.Alerts.Except(active).Select(alert => alert.Id), alert =>
+                alert.Id
             ),
         ];
         return active.Count + wanted.Count == 0 ? state : Apply(state, active, wanted);

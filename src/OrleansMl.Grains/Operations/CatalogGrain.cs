@@ -70,13 +70,11 @@ internal sealed class CatalogGrain(ICatalog catalog, AccessPolicy policy) : Grai
     }
 
     private static string[] ParseStatuses(string? text, string[] known) =>
-        Array.ConvertAll(
-            text?.Split(',', StringSplitOptions.TrimEntries) ?? [],
-            status =>
-                Array.Find(known, name => name.Equals(status, StringComparison.OrdinalIgnoreCase))
-                ?? throw new InvalidInputException(
-                    $"status: expected {(known.Length > 0 ? $"one of {string.Join(", ", known)}" : "none for this kind of resource")}, got '{status}'."
-                )
+        Array.ConvertAll(text?.Split(',', StringSplitOptions.TrimEntries) ?? [], status =>
+            Array.Find(known, name => name.Equals(status, StringComparison.OrdinalIgnoreCase))
+            ?? throw new InvalidInputException(
+                $"status: expected {(known.Length > 0 ? $"one of {string.Join(", ", known)}" : "none for this kind of resource")}, got '{status}'."
+            )
         );
 
     private static (string Kind, ResourceKind Resource, string[] Statuses) Describe(

@@ -34,15 +34,12 @@ internal sealed partial class DurableState<T>(
     /// <exception cref="UnavailableException">The state could not be removed.</exception>
     public async Task ClearAsync()
     {
-        await WriteAsync(
-            new T(),
-            async token =>
-            {
-                await storage.ClearStateAsync(token);
-                // Storage providers differ in the ETag that they expect after a clear, so read it back.
-                await storage.ReadStateAsync(token);
-            }
-        );
+        await WriteAsync(new T(), async token =>
+        {
+            await storage.ClearStateAsync(token);
+            // Storage providers differ in the ETag that they expect after a clear, so read it back.
+            await storage.ReadStateAsync(token);
+        });
         storage.State = new T();
     }
 

@@ -15,8 +15,7 @@ internal sealed class RequireRoleFilterStrategy(string role) : PlacementFilterSt
     public string Role { get; private set; } = role;
 
     public override void AdditionalInitialize(GrainProperties properties) =>
-        Role =
-            GetPlacementFilterGrainProperty(RoleProperty, properties)
+        Role = GetPlacementFilterGrainProperty(RoleProperty, properties)
             ?? throw new InvalidOperationException(
                 "The grain type's RequireRole attribute specifies no role."
             );

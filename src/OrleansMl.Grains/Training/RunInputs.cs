@@ -129,8 +129,7 @@ internal sealed class RunInputs(
 
     private BudgetCharge CreateCharge()
     {
-        var guarantee =
-            spec.Privacy
+        var guarantee = spec.Privacy
             ?? throw new InvalidInputException(
                 $"run '{run}': a private dataset requires differential privacy; add 'privacy' to the configuration."
             );

@@ -56,8 +56,7 @@ internal sealed class TrainingGrain(
     )
     {
         var id = this.GetPrimaryKeyString();
-        var run =
-            await GrainFactory.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken)
+        var run = await GrainFactory.GetGrain<ITrainingRunGrain>(id).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Training run '{id}' was not found.");
         ChangeNotes.RequireModel(run.Spec.Model);
 

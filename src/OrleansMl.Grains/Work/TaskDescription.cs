@@ -50,8 +50,8 @@ internal sealed record TaskDescription(string? Subject, string? Rejection)
         // The lineage has the version that "latest" or an alias resolved to.
         var prefix = $"{name.Split('@')[0]}@";
         return task.Derivation?.Inputs.Take(1)
-                .Select(input => input.Split('/', 2)[^1])
-                .FirstOrDefault(input => input.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(input => input.Split('/', 2)[^1])
+            .FirstOrDefault(input => input.StartsWith(prefix, StringComparison.Ordinal))
             ?? name;
     }
 

@@ -30,13 +30,10 @@ internal sealed partial class AppLifetime(
         foreach (var service in added.ToList())
         {
             services.Remove(service);
-            services.AddKeyedSingleton(
-                typeof(IHostedService),
-                typeof(AppLifetime),
-                (provider, _) =>
-                    service.ImplementationInstance
-                    ?? service.ImplementationFactory?.Invoke(provider)
-                    ?? ActivatorUtilities.CreateInstance(provider, service.ImplementationType!)
+            services.AddKeyedSingleton(typeof(IHostedService), typeof(AppLifetime), (provider, _) =>
+                service.ImplementationInstance
+                ?? service.ImplementationFactory?.Invoke(provider)
+                ?? ActivatorUtilities.CreateInstance(provider, service.ImplementationType!)
             );
         }
         services.AddSingleton<AppLifetime>();
@@ -81,14 +78,11 @@ internal sealed partial class AppLifetime(
 
     /// <summary>Starts the services concurrently with the startup tasks, and outside the scheduler of the silo's lifecycle.</summary>
     public void Participate(ISiloLifecycle lifecycle) =>
-        lifecycle.Subscribe(
-            nameof(AppLifetime),
-            ServiceLifecycleStage.Active,
-            token =>
-                Task.Run(
-                    () => StartEachAsync<IHostedService>(service => service.StartAsync(token)),
-                    token
-                )
+        lifecycle.Subscribe(nameof(AppLifetime), ServiceLifecycleStage.Active, token =>
+            Task.Run(
+                () => StartEachAsync<IHostedService>(service => service.StartAsync(token)),
+                token
+            )
         );
 
     public Task StartedAsync(CancellationToken cancellationToken)

@@ -43,31 +43,24 @@ internal static class CodeServiceCollectionExtensions
 
         services.AddCodeWork<ScriptWork>(ScriptDocument.Kind);
         services.AddCodeWork<NotebookWork>(NotebookTasks.Kind);
-        services.AddWork<CodeSearchWork>(
-            CodeSearchState.Kind,
-            options =>
-            {
-                options.RunsCode = true;
-                options.WaitsForComputeSlots = true;
-                options.Slots = _ => ConcurrentSearches;
-                options.MaxIdLength = ResourceName.MaxLength - ".t1000".Length;
-            }
-        );
+        services.AddWork<CodeSearchWork>(CodeSearchState.Kind, options =>
+        {
+            options.RunsCode = true;
+            options.WaitsForComputeSlots = true;
+            options.Slots = _ => ConcurrentSearches;
+            options.MaxIdLength = ResourceName.MaxLength - ".t1000".Length;
+        });
         return services;
     }
 
     /// <summary>Adds a task type whose document is a <see cref="CodeDocument"/>. Its tasks run on compute slots.</summary>
     private static void AddCodeWork<TWork>(this IServiceCollection services, string kind)
-        where TWork : class =>
-        services.AddWork<TWork>(
-            kind,
-            options =>
-            {
-                options.RunsCode = true;
-                options.Slots = _ => 0;
-                options.MaxAttempts = CodeDocument.MaxRetries + 1;
-            }
-        );
+        where TWork : class => services.AddWork<TWork>(kind, options =>
+        {
+            options.RunsCode = true;
+            options.Slots = _ => 0;
+            options.MaxAttempts = CodeDocument.MaxRetries + 1;
+        });
 
     private static CodeSilo Describe(SiloConfiguration configuration, string dataPath)
     {
@@ -104,8 +97,7 @@ internal static class CodeServiceCollectionExtensions
                     .Where(path => !string.IsNullOrEmpty(path))
                     .Select(path => Path.GetFullPath(path!)),
             ],
-            MemoryBytes =
-                configuration.Code.MaxMemoryBytes
+            MemoryBytes = configuration.Code.MaxMemoryBytes
                 ?? configuration.Workers.MemoryLimitBytes
                 ?? MemoryShares.Of(silo).Worker,
             Cores = Math.Max(

@@ -23,27 +23,21 @@ internal static class DatasetServiceCollectionExtensions
         );
         services.AddSingleton<ImportParts>();
         services.AddShardWork<PartShards>(PartShards.Name);
-        services.AddWork<ImportWork>(
-            ImportWork.Kind,
-            options =>
-            {
-                // File and disk errors are reported to the waiting caller without retries.
-                options.MaxAttempts = 1;
-                options.Slots = provider =>
-                    configuration.Silo.Roles.Contains(SiloRoles.Gateway)
-                        ? provider
-                            .GetRequiredService<IOptions<GatewayOptions>>()
-                            .Value.MaxConcurrentImports
-                        : 0;
-            }
-        );
-        services.AddWork<ValidateWork>(
-            ValidateWork.Kind,
-            options =>
-            {
-                options.Version = 2;
-                options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 2 : 0;
-            }
-        );
+        services.AddWork<ImportWork>(ImportWork.Kind, options =>
+        {
+            // File and disk errors are reported to the waiting caller without retries.
+            options.MaxAttempts = 1;
+            options.Slots = provider =>
+                configuration.Silo.Roles.Contains(SiloRoles.Gateway)
+                    ? provider
+                        .GetRequiredService<IOptions<GatewayOptions>>()
+                        .Value.MaxConcurrentImports
+                    : 0;
+        });
+        services.AddWork<ValidateWork>(ValidateWork.Kind, options =>
+        {
+            options.Version = 2;
+            options.Slots = _ => configuration.Silo.Roles.Contains(SiloRoles.Train) ? 2 : 0;
+        });
     }
 }

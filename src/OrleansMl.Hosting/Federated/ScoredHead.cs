@@ -99,9 +99,8 @@ internal sealed class ScoredHead
         if (_head.TargetOffset is not { } offset)
             return Values(outputs, _head.Name);
         var values = outputs.First(output => output.Name == _head.Name).Data.Span;
-        return Array.ConvertAll(
-            MemoryMarshal.Cast<byte, double>(values).ToArray(),
-            value => (float)(value - offset)
+        return Array.ConvertAll(MemoryMarshal.Cast<byte, double>(values).ToArray(), value =>
+            (float)(value - offset)
         );
     }
 

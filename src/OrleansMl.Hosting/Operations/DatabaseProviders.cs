@@ -53,23 +53,21 @@ internal static class DatabaseProviders
             silo.Services.AddHostedService<LinkTelemetry>().AddHostedService<RollbackRecovery>();
         }
 
-        silo.AddAdoNetGrainStorage(
-            AdoNetStorage,
-            builder =>
-                builder.Configure<IOrleansDatabase, ContractsGrainStorageSerializer>(
-                    (options, database, serializer) =>
-                    {
-                        options.Invariant = database.Invariant;
-                        options.DataSource = database.DataSource;
-                        options.GrainStorageSerializer = serializer;
-                        // Sequences and jobs are short-lived, and an empty row for each would fill the table.
-                        options.DeleteStateOnClear = true;
-                    }
-                )
-        );
-        silo.Services.AddKeyedSingleton(
-            GrainStorageNames.Default,
-            (services, _) => CreateGrainStorage(services)
+        silo.AddAdoNetGrainStorage(AdoNetStorage, builder => builder.Configure<
+                IOrleansDatabase,
+                ContractsGrainStorageSerializer
+            >(
+                (options, database, serializer) =>
+                {
+                    options.Invariant = database.Invariant;
+                    options.DataSource = database.DataSource;
+                    options.GrainStorageSerializer = serializer;
+                    // Sequences and jobs are short-lived, and an empty row for each would fill the table.
+                    options.DeleteStateOnClear = true;
+                }
+            ));
+        silo.Services.AddKeyedSingleton(GrainStorageNames.Default, (services, _) =>
+            CreateGrainStorage(services)
         );
 
         // A table that an application registers later also wins, as the last registration.

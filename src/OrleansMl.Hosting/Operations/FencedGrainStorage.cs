@@ -18,36 +18,20 @@ internal sealed class FencedGrainStorage(
 ) : IGrainStorage
 {
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        AccessAsync(
-            stateName,
-            grainId,
-            grainState,
-            async () =>
-            {
-                await fencing.Value.EnsureAsync();
-                await storage.ReadStateAsync(
-                    stateName,
-                    grainId,
-                    grainState,
-                    CancellationToken.None
-                );
-            }
-        );
+        AccessAsync(stateName, grainId, grainState, async () =>
+        {
+            await fencing.Value.EnsureAsync();
+            await storage.ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
+        });
 
     public Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        AccessAsync(
-            stateName,
-            grainId,
-            grainState,
-            () => storage.WriteStateAsync(stateName, grainId, grainState, CancellationToken.None)
+        AccessAsync(stateName, grainId, grainState, () =>
+            storage.WriteStateAsync(stateName, grainId, grainState, CancellationToken.None)
         );
 
     public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        AccessAsync(
-            stateName,
-            grainId,
-            grainState,
-            () => storage.ClearStateAsync(stateName, grainId, grainState, CancellationToken.None)
+        AccessAsync(stateName, grainId, grainState, () =>
+            storage.ClearStateAsync(stateName, grainId, grainState, CancellationToken.None)
         );
 
     private Task AccessAsync<T>(

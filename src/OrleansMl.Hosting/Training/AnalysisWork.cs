@@ -36,15 +36,13 @@ internal sealed class AnalysisWork(SupervisorServices services, IGrainFactory gr
         CancellationToken stop
     )
     {
-        var version =
-            await grains
-                .GetGrain<IModelGrain>(document.Model.Name)
-                .GetVersionAsync(document.Model.Version, stop)
+        var version = await grains
+            .GetGrain<IModelGrain>(document.Model.Name)
+            .GetVersionAsync(document.Model.Version, stop)
             ?? throw new NotFoundException($"Model version {document.Model} was not found.");
-        var dataset =
-            await grains
-                .GetGrain<IDatasetGrain>(document.Dataset.Name)
-                .GetVersionAsync(document.Dataset.Version, stop)
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(document.Dataset.Name)
+            .GetVersionAsync(document.Dataset.Version, stop)
             ?? throw new NotFoundException($"Dataset version {document.Dataset} was not found.");
 
         // The request holds the rows, so the worker gets no shards.

@@ -217,14 +217,12 @@ internal sealed partial class AttemptReporter
             Attempt = _attempt,
             Onnx = onnx.Id,
             Weights = weights.Id,
-            Signature =
-                outcome.Signature
+            Signature = outcome.Signature
                 ?? throw new WorkerProtocolException(
                     "The training worker's result has no model signature (inputs and outputs)."
                 ),
             Evaluations = outcome.Evaluations,
-            Progress =
-                outcome.Progress
+            Progress = outcome.Progress
                 ?? throw new WorkerProtocolException(
                     "The training worker's result has no 'progress' field."
                 ),

@@ -20,9 +20,8 @@ internal sealed partial class AttemptSession(
 {
     private readonly WorkerOptions _options = services.Options;
     private readonly AttemptReporter _reporter = new(services, assignment);
-    private readonly AttemptMailbox _mailbox = new(
-        services.Options.MaxPendingPoints,
-        superseded => File.Delete(superseded.Path)
+    private readonly AttemptMailbox _mailbox = new(services.Options.MaxPendingPoints, superseded =>
+        File.Delete(superseded.Path)
     );
     private readonly CancellationTokenSource _kill = new();
     private readonly CancellationTokenSource _abandon = new();

@@ -23,8 +23,7 @@ internal sealed partial class GoldenModelCheck(
 
     private void Verify(TrainingOutcome outcome)
     {
-        var signature =
-            outcome.Signature
+        var signature = outcome.Signature
             ?? throw new WorkerProtocolException(
                 "The training worker's result has no model signature (inputs and outputs)."
             );

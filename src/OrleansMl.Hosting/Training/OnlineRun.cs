@@ -170,11 +170,10 @@ internal sealed partial class OnlineRun(
         CancellationToken cancellationToken
     )
     {
-        var views =
-            Assignment
-                .Spec.Data?.Inputs.Select(input => input.Feature?.View)
-                .OfType<string>()
-                .ToList()
+        var views = Assignment
+            .Spec.Data?.Inputs.Select(input => input.Feature?.View)
+            .OfType<string>()
+            .ToList()
             ?? [];
         if (events.Count == 0 || views.Count == 0 || Services.Features?.Value is not { } features)
             return [.. events.Select(logged => Encoding.UTF8.GetString(logged.Message.Data.Span))];

@@ -30,8 +30,9 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
     )
     {
         var id = work.Document.Dataset;
-        var dataset =
-            await grains.GetGrain<IDatasetGrain>(id.Name).GetVersionAsync(id.Version, stop)
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(id.Name)
+            .GetVersionAsync(id.Version, stop)
             ?? throw new NotFoundException($"Dataset version {id} was not found.");
 
         using var slot = new SlotSession(services, work.Slots[0], work.Id, work.Attempt, stop);
@@ -47,12 +48,10 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
             EmbeddingCacheDirectory = services.Directories.Embeddings,
             EmbeddingCacheBytes = services.Options.EmbeddingCacheBytes,
         };
-        var outcome = await slot.RunAsync(
-            job,
-            progress =>
-                progress.PreparedRows is { } prepared
-                    ? work.ReportAsync(prepared, dataset.Rows, ProgressText.PreparedRows)
-                    : work.ReportAsync(progress.Step, progress.TotalSteps, "models")
+        var outcome = await slot.RunAsync(job, progress =>
+            progress.PreparedRows is { } prepared
+                ? work.ReportAsync(prepared, dataset.Rows, ProgressText.PreparedRows)
+                : work.ReportAsync(progress.Step, progress.TotalSteps, "models")
         );
 
         await using var rows = File.OpenRead(outcome.RowsPath);

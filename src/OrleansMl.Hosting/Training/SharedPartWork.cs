@@ -92,10 +92,9 @@ internal sealed partial class SharedPartWork(
             stop.ThrowIfCancellationRequested();
         if (part.Of == 0 || await FindRunAsync(request, stop) is not { } run)
             return;
-        var dataset =
-            await grains
-                .GetGrain<IDatasetGrain>(run.Spec.Dataset.Name)
-                .GetVersionAsync(run.Spec.Dataset.Version, stop)
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(run.Spec.Dataset.Name)
+            .GetVersionAsync(run.Spec.Dataset.Version, stop)
             ?? throw new NotFoundException($"Dataset version {run.Spec.Dataset} was not found.");
         using var kill = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var scratch = services.Directories.CreateScratch(
@@ -137,17 +136,11 @@ internal sealed partial class SharedPartWork(
         var forwarding = Task.CompletedTask;
         try
         {
-            return await WorkerCall.RunAsync(
-                services,
-                work.Slots[0],
-                job,
-                kill,
-                (channel, _) =>
-                {
-                    forwarding = ForwardRoundsAsync(request, meeting, channel, idle.Reader, kill);
-                    return SendChangeAsync;
-                }
-            );
+            return await WorkerCall.RunAsync(services, work.Slots[0], job, kill, (channel, _) =>
+            {
+                forwarding = ForwardRoundsAsync(request, meeting, channel, idle.Reader, kill);
+                return SendChangeAsync;
+            });
         }
         finally
         {

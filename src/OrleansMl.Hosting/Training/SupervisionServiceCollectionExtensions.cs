@@ -84,15 +84,12 @@ internal static class SupervisionServiceCollectionExtensions
             Events = provider.GetRequiredService<IEventLog>(),
             Projects = provider.GetRequiredService<IProjects>(),
         });
-        services.AddWork<SharedPartWork>(
-            SharedPart.Kind,
-            options =>
-            {
-                // These tasks use the training slots.
-                options.Slots = _ => 0;
-                options.KeepFor = TimeSpan.FromHours(1);
-            }
-        );
+        services.AddWork<SharedPartWork>(SharedPart.Kind, options =>
+        {
+            // These tasks use the training slots.
+            options.Slots = _ => 0;
+            options.KeepFor = TimeSpan.FromHours(1);
+        });
         services.AddWork<AnalysisWork>(AnalysisDocument.Kind, options => options.Slots = _ => 0);
         services.AddSingleton<ISlotModelLoader, SlotModelLoader>();
         services.AddSimulations(configuration.Silo.Roles.Contains(SiloRoles.Gateway));
@@ -101,14 +98,11 @@ internal static class SupervisionServiceCollectionExtensions
         services.AddWork<PackageWork>(PackageRequest.Kind, options => options.Slots = _ => 0);
         services.AddSingleton<CleanedDatasets>();
         services.AddWork<ScreeningJobWork>(ScreeningJob.Kind, options => options.Slots = _ => 0);
-        services.AddWork<ScreeningWork>(
-            ScreeningDocument.Kind,
-            options =>
-            {
-                options.WaitsForComputeSlots = true;
-                options.Slots = _ => trains ? 4 : 0;
-            }
-        );
+        services.AddWork<ScreeningWork>(ScreeningDocument.Kind, options =>
+        {
+            options.WaitsForComputeSlots = true;
+            options.Slots = _ => trains ? 4 : 0;
+        });
         var trials = TrialSlots.Of(silo);
         services.AddSingleton(trials);
         services.AddSingleton(provider =>
@@ -117,15 +111,12 @@ internal static class SupervisionServiceCollectionExtensions
             return new WorkerMemory(trials.Share(run).MemoryLimitBytes, run.MemoryLimitBytes);
         });
         services.AddSingleton<WarmWorkers>();
-        services.AddWork<TrialWork>(
-            TrialDocument.Kind,
-            options =>
-            {
-                options.Slots = _ => trials.Spare;
-                options.QueueLimit = 10_000;
-                options.Version = 2;
-            }
-        );
+        services.AddWork<TrialWork>(TrialDocument.Kind, options =>
+        {
+            options.Slots = _ => trials.Spare;
+            options.QueueLimit = 10_000;
+            options.Version = 2;
+        });
         services.AddSingleton(provider => new WorkerSupervisor(
             provider.GetRequiredService<SupervisorServices>(),
             silo.Name,

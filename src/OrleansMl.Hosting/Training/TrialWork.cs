@@ -69,10 +69,9 @@ internal sealed class TrialWork(
     )
     {
         var document = work.Document;
-        var dataset =
-            await grains
-                .GetGrain<IDatasetGrain>(document.Dataset.Name)
-                .GetVersionAsync(document.Dataset.Version, stop)
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(document.Dataset.Name)
+            .GetVersionAsync(document.Dataset.Version, stop)
             ?? throw new NotFoundException($"Dataset version {document.Dataset} was not found.");
 
         if (document.Sample is { } sample)

@@ -41,17 +41,11 @@ internal static class WorkerCall
             );
 
             AttemptVerdict? verdict = null;
-            var watch = new WorkerWatch(
-                services,
-                slot,
-                link.Channel,
-                process,
-                reason =>
-                {
-                    verdict = reason;
-                    kill.Cancel();
-                }
-            );
+            var watch = new WorkerWatch(services, slot, link.Channel, process, reason =>
+            {
+                verdict = reason;
+                kill.Cancel();
+            });
             var watching = watch.RunAsync(kill.Token);
             try
             {

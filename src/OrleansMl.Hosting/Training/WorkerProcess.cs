@@ -95,8 +95,7 @@ internal sealed class WorkerProcess : IDisposable
         start.UseShellExecute = false;
         try
         {
-            var process =
-                Process.Start(start)
+            var process = Process.Start(start)
                 ?? throw new InvalidOperationException($"'{start.FileName}' did not start.");
             process.StandardInput.Close();
             return new WorkerProcess(process, tailLines, onLine);

@@ -5,14 +5,17 @@ using OrleansMl.Storage.Upgrades;
 namespace OrleansMl.Hosting.Upgrades;
 
 /// <summary>Applies <see cref="MessageUpgrades"/> to the arguments and results that a silo receives, until the upgrade is finished.</summary>
-internal sealed class MessageUpgradeFilter(IClusterUpgrade upgrade) : IIncomingGrainCallFilter, IOutgoingGrainCallFilter
+internal sealed class MessageUpgradeFilter(IClusterUpgrade upgrade)
+    : IIncomingGrainCallFilter,
+        IOutgoingGrainCallFilter
 {
     // Spares every later call the search for documents.
     private volatile bool _isFinished;
 
     /// <summary>Call it after adding the grain call guard, which identifies the calls of clients.</summary>
     public static void AddTo(ISiloBuilder silo) =>
-        silo.AddIncomingGrainCallFilter<MessageUpgradeFilter>().AddOutgoingGrainCallFilter<MessageUpgradeFilter>();
+        silo.AddIncomingGrainCallFilter<MessageUpgradeFilter>()
+            .AddOutgoingGrainCallFilter<MessageUpgradeFilter>();
 
     public Task Invoke(IIncomingGrainCallContext context) =>
         _isFinished || ChangeNotes.IsClients ? context.Invoke() : UpgradeArgumentsAsync(context);

@@ -208,9 +208,9 @@ public sealed class CodeInputs(
         var reference = DatasetReference.Parse(text);
         var dataset = grains.GetGrain<IDatasetGrain>(reference.Name);
         return await GrainRetry.CallAsync(
-                () => dataset.GetVersionAsync(reference.Version, cancellationToken),
-                time,
-                cancellationToken
-            ) ?? throw new NotFoundException($"Dataset version {reference} was not found.");
+            () => dataset.GetVersionAsync(reference.Version, cancellationToken),
+            time,
+            cancellationToken
+        ) ?? throw new NotFoundException($"Dataset version {reference} was not found.");
     }
 }

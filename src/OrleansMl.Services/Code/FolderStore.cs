@@ -74,8 +74,8 @@ internal sealed class FolderStore(CodeSession session, IArtifactStore store, int
 
             foreach (var entry in changed)
             {
-                await using var content =
-                    copies.GetValueOrDefault(entry) ?? session.Folders.OpenRead(entry.Path);
+                await using var content = copies.GetValueOrDefault(entry)
+                    ?? session.Folders.OpenRead(entry.Path);
                 var stored = await store.PutAsync(content, cancellationToken);
                 var name = prefix + Path.GetRelativePath(folder, entry.Path);
                 _stored[entry] = new WorkFile

@@ -64,8 +64,9 @@ public sealed class TaskLogs(IGrainFactory grains, ILocalArtifacts artifacts, Ti
     )
     {
         ArgumentNullException.ThrowIfNull(task);
-        var stored =
-            task.Files.FirstOrDefault(file => file.Name == CodeFiles.LogOf(task.Attempt))?.Bytes
+        var stored = task.Files.FirstOrDefault(file =>
+            file.Name == CodeFiles.LogOf(task.Attempt)
+        )?.Bytes
             ?? 0;
         var text = "";
         var offset = (int)Math.Max(0, stored - maxCharacters);

@@ -61,9 +61,11 @@ public sealed class BatchScores(IGrainFactory grains, IProjects projects)
             PendingBatches = tasks.Count(scoring => scoring is { Task.EndedAt: null }),
             Versions =
             [
-                .. history.Versions.Zip(
-                    tasks,
-                    (version, task) => version with { NextBatch = ReadScore(task, metric) }
+                .. history.Versions.Zip(tasks, (version, task) =>
+                    version with
+                    {
+                        NextBatch = ReadScore(task, metric),
+                    }
                 ),
             ],
         };

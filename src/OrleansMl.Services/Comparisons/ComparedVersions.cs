@@ -39,8 +39,7 @@ public sealed class ComparedVersions(
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        var model =
-            await ResolveAsync(document.Model, "latest", cancellationToken)
+        var model = await ResolveAsync(document.Model, "latest", cancellationToken)
             ?? throw new NotFoundException($"Model version {document.Model} was not found.");
         List<string> found = [LineageNodeIds.Of(model)];
         if (document.Against is { } against)
@@ -237,10 +236,9 @@ public sealed class ComparedVersions(
         foreach (var model in ModelsOf(found))
             models.Add(await GetAsync(model, cancellationToken));
         var id = DatasetVersionId.Parse(found[^1]["data/".Length..], CultureInfo.InvariantCulture);
-        var rows =
-            await grains
-                .GetGrain<IDatasetGrain>(id.Name)
-                .GetVersionAsync(id.Version, cancellationToken)
+        var rows = await grains
+            .GetGrain<IDatasetGrain>(id.Name)
+            .GetVersionAsync(id.Version, cancellationToken)
             ?? throw new NotFoundException($"Dataset version {id} no longer exists.");
         return (models, rows);
     }

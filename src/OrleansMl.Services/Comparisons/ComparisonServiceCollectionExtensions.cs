@@ -16,22 +16,16 @@ internal static class ComparisonServiceCollectionExtensions
     {
         var slots = roles.Contains(SiloRoles.Serve) ? 4 : 0;
         services.AddShardWork<ComparisonShards>(ComparisonShards.Name);
-        services.AddWork<EvaluateWork>(
-            EvaluateWork.Kind,
-            options =>
-            {
-                options.Slots = _ => slots;
-                options.Version = 3;
-            }
-        );
-        services.AddWork<PromoteWork>(
-            PromoteWork.Kind,
-            options =>
-            {
-                options.Slots = _ => slots;
-                options.WaitsForComputeSlots = true;
-                options.Version = 2;
-            }
-        );
+        services.AddWork<EvaluateWork>(EvaluateWork.Kind, options =>
+        {
+            options.Slots = _ => slots;
+            options.Version = 3;
+        });
+        services.AddWork<PromoteWork>(PromoteWork.Kind, options =>
+        {
+            options.Slots = _ => slots;
+            options.WaitsForComputeSlots = true;
+            options.Version = 2;
+        });
     }
 }

@@ -149,13 +149,12 @@ public sealed class ConfusionRows(
     )
     {
         // An evaluation stores the matrix of the first classified output.
-        private readonly ComparedOutput _output =
-            ComparedOutput
-                .Of(version, dataset.Schema)
-                .FirstOrDefault(output =>
-                    ModelOutputs.Find(version.Signature, output.Name)
-                        is { Kind: OutputKind.Category or OutputKind.Binary }
-                )
+        private readonly ComparedOutput _output = ComparedOutput
+            .Of(version, dataset.Schema)
+            .FirstOrDefault(output =>
+                ModelOutputs.Find(version.Signature, output.Name)
+                    is { Kind: OutputKind.Category or OutputKind.Binary }
+            )
             ?? throw new InvalidInputException(
                 $"{version.Id} predicts no class that is a column of {dataset.Id}."
             );
@@ -171,13 +170,9 @@ public sealed class ConfusionRows(
                 query.Split == "test"
                     ? ProbabilisticLabels.Find(dataset, _output.Truth.Name)
                     : null;
-            return Array.FindAll(
-                batch.RowsOf(query.Split),
-                row =>
-                    weakLabels?.IsScored(columns[weakLabels.Source], row) != false
-                    && !HasOtherClass(
-                        CategoryText.Of(_output.Truth, columns[_output.Truth.Name], row)
-                    )
+            return Array.FindAll(batch.RowsOf(query.Split), row =>
+                weakLabels?.IsScored(columns[weakLabels.Source], row) != false
+                && !HasOtherClass(CategoryText.Of(_output.Truth, columns[_output.Truth.Name], row))
             );
         }
 

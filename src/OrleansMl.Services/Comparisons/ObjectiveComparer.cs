@@ -129,8 +129,7 @@ internal sealed class ObjectiveComparer(
         CancellationToken cancellationToken
     )
     {
-        var scorer =
-            evaluator
+        var scorer = evaluator
             ?? throw new InvalidInputException("This cluster cannot compute a model's own loss.");
         using var file = await artifacts.AcquireAsync(model.Onnx, cancellationToken);
         var (objective, statistics) = await scorer.ScoreObjectiveAsync(

@@ -47,8 +47,7 @@ internal sealed class PromotionComparisons(IGrainFactory grains, ComparedVersion
 
         var models = ComparedVersions.ModelsOf(inputs).Distinct().ToList();
         var candidate = await GetAsync(models[0], cancellationToken);
-        var requirement =
-            request.If
+        var requirement = request.If
             ?? (
                 VersionKinds.IsUpdate(candidate)
                     ? PromotionRequirement.NoRegression

@@ -205,8 +205,8 @@ internal sealed class RunPromotions(
     {
         var tasks = new RunTasks(grains, projects, run, time);
         var classes = model.RowClasses ?? new();
-        var number =
-            classes.FindEarlier(version.RowClass!)?.Version ?? ModelRoutes.NumberOf(model, "");
+        var number = classes.FindEarlier(version.RowClass!)?.Version
+            ?? ModelRoutes.NumberOf(model, "");
         var served =
             always || number == version.Id.Version || !model.IsServable(number)
                 ? null

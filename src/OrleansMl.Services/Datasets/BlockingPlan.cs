@@ -63,8 +63,7 @@ internal sealed class BlockingPlan(
             if (verdict is { IsBlocked: false, By: "" } && before is not { IsBlocked: true })
                 continue;
 
-            var version =
-                await GetAsync(verdict.Version, cancellationToken)
+            var version = await GetAsync(verdict.Version, cancellationToken)
                 ?? throw new NotFoundException(
                     $"Dataset version {Id(verdict.Version)} was not found."
                 );
@@ -234,9 +233,8 @@ internal sealed class BlockingPlan(
 
             var sharesFile = (files?.Files ?? []).Intersect(version.Origin?.Files ?? []).Any();
             var sharesName = (files?.Sources ?? [])
-                .IntersectBy(
-                    (version.Origin?.Sources ?? []).Select(file => file.Name),
-                    file => file.Name
+                .IntersectBy((version.Origin?.Sources ?? []).Select(file => file.Name), file =>
+                    file.Name
                 )
                 .Any();
             if (!sharesFile && !sharesName)

@@ -110,9 +110,8 @@ public sealed class ImagePruning(
         await using var source = file.OpenRead();
         using MemoryStream content = new(images.Sum(image => image.Length)),
             index = new();
-        using var writer = new ImagePackWriter(
-            nameof(content),
-            path => path == nameof(content) ? content : index
+        using var writer = new ImagePackWriter(nameof(content), path =>
+            path == nameof(content) ? content : index
         );
 
         foreach (var image in images)

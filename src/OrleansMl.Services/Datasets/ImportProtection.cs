@@ -46,11 +46,10 @@ public sealed class ImportProtection(
             return plan;
 
         // A dataset can change owners when a project is created, but appended rows must match the existing ones.
-        var project =
-            parent
-                ?.PersonalData?.Select(column => column.KeyProject)
-                .OfType<string>()
-                .FirstOrDefault()
+        var project = parent
+            ?.PersonalData?.Select(column => column.KeyProject)
+            .OfType<string>()
+            .FirstOrDefault()
             ?? projects.OwnerOf(import.Dataset);
         var key = await grains.GetGrain<IPseudonymKeyGrain>(project).GetAsync(cancellationToken);
         return plan with
@@ -91,8 +90,7 @@ public sealed class ImportProtection(
         CancellationToken cancellationToken
     )
     {
-        var earlier =
-            parent
+        var earlier = parent
             ?? (
                 await grains.GetGrain<IDatasetGrain>(import.Dataset).GetAsync(cancellationToken)
             )?.Latest;

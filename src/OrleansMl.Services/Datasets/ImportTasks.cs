@@ -133,12 +133,11 @@ public sealed class ImportTasks(
         var result = ResultOf(task);
         var version = result.Dataset;
         var dataset = grains.GetGrain<IDatasetGrain>(version.Name);
-        var manifest =
-            await GrainRetry.CallAsync(
-                () => dataset.DescribeVersionAsync(version.Version, cancellationToken),
-                time,
-                CancellationToken.None
-            )
+        var manifest = await GrainRetry.CallAsync(
+            () => dataset.DescribeVersionAsync(version.Version, cancellationToken),
+            time,
+            CancellationToken.None
+        )
             ?? throw new NotFoundException(
                 $"Dataset {version} was imported but has since been deleted."
             );

@@ -169,9 +169,8 @@ public sealed class ImportWork(
                 {
                     Sources =
                     [
-                        .. files.Zip(
-                            origin.Files,
-                            (file, content) => Describe(file, content, erased)
+                        .. files.Zip(origin.Files, (file, content) =>
+                            Describe(file, content, erased)
                         ),
                     ],
                 };

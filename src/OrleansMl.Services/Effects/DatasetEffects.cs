@@ -35,8 +35,7 @@ internal sealed class DatasetEffects(
         var blocked = dataset
             .Verdicts.Where(verdict => verdict.IsBlocked)
             .Select(verdict => verdict.Version);
-        var before =
-            manifest.Parent
+        var before = manifest.Parent
             ?? dataset
                 .Versions.Except(blocked)
                 .LastOrDefault(version => version < manifest.Id.Version);
@@ -88,9 +87,8 @@ internal sealed class DatasetEffects(
                 ? "Its features are computed from the new version"
                 : "Its next runs read the new version";
         var lost = previous
-            .Schema.ExceptBy(
-                next.Schema.Select(column => (column.Name, column.Kind)),
-                column => (column.Name, column.Kind)
+            .Schema.ExceptBy(next.Schema.Select(column => (column.Name, column.Kind)), column =>
+                (column.Name, column.Kind)
             )
             .Select(column => $"'{column.Name}'")
             .ToList();

@@ -21,8 +21,7 @@ internal sealed class ModelMove(ModelChange change, ModelSnapshot model, DateTim
         {
             if (After.History.FirstOrDefault(move => move.Alias == change.Alias) is not { } last)
                 return null;
-            var previous =
-                last.From
+            var previous = last.From
                 ?? (change.Alias == PromotionPolicy.ChampionAlias ? model.LatestVersion : 0);
             return previous != change.Version && model.IsServable(previous) ? previous : null;
         }

@@ -37,8 +37,8 @@ internal sealed partial class ErasureCatchUp(
         }
     );
 
-    private readonly string _name =
-        metadata.Value.Metadata.GetValueOrDefault(SiloMetadataKeys.Name) ?? "";
+    private readonly string _name = metadata.Value.Metadata.GetValueOrDefault(SiloMetadataKeys.Name)
+        ?? "";
 
     private readonly HashSet<string> _cleared = [];
     private HashSet<string>? _atStart;

@@ -30,12 +30,9 @@ internal static class ErasureServiceCollectionExtensions
             .AddTransient<AffectedModels>()
             .AddTransient<ModelReplacement>()
             .AddTransient<StorageCleanup>()
-            .AddWork<ErasureWork>(
-                ErasureWork.Kind,
-                options =>
-                {
-                    options.MaxAttempts = 5;
-                    options.WaitsForComputeSlots = true;
-                }
-            );
+            .AddWork<ErasureWork>(ErasureWork.Kind, options =>
+            {
+                options.MaxAttempts = 5;
+                options.WaitsForComputeSlots = true;
+            });
 }

@@ -40,8 +40,7 @@ internal sealed class ErasureWork(
         CancellationToken stop
     )
     {
-        var (record, state) =
-            await store.FindAsync(work.Id, stop)
+        var (record, state) = await store.FindAsync(work.Id, stop)
             ?? throw new InvalidInputException($"Erasure '{work.Id}' was revoked.");
         if (state.Receipt.FinishedAt is not null)
             return work.Document;

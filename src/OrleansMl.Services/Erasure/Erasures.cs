@@ -43,8 +43,8 @@ public sealed class Erasures(
         )
             throw new ConflictException($"Task '{id}' already exists; choose another ID.");
 
-        var record =
-            request.Record ?? await HashAsync(request, id, existing?.Record.Key, cancellationToken);
+        var record = request.Record
+            ?? await HashAsync(request, id, existing?.Record.Key, cancellationToken);
         if (new ErasedValues([record]).OccursIn(string.Join(' ', record.Columns.Append(id))))
             throw new InvalidInputException(
                 "The erasure's ID and columns are stored, so they must not contain a value to erase."
@@ -126,11 +126,10 @@ public sealed class Erasures(
     )
     {
         // A project's erasures share a key, so that a cell is hashed once however many there are.
-        key ??=
-            (await store.ListAsync(cancellationToken))
-                .Select(erasure => erasure.Record)
-                .FirstOrDefault(record => record.Project == request.Project)
-                ?.Key
+        key ??= (await store.ListAsync(cancellationToken))
+            .Select(erasure => erasure.Record)
+            .FirstOrDefault(record => record.Project == request.Project)
+            ?.Key
             ?? RandomNumberGenerator.GetHexString(2 * ValueHasher.KeyBytes, lowercase: true);
         var hasher = new ValueHasher(Convert.FromHexString(key));
         var subjects = ErasureSubject.Of(request, parser);

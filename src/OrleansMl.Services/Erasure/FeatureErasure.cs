@@ -38,8 +38,7 @@ internal sealed class FeatureErasure(
                 );
 
             // A view that was published during this erasure may have read its rows before they were rewritten.
-            var builtAt =
-                view.ErasedAt
+            var builtAt = view.ErasedAt
                 ?? (
                     view.Facts!.At < attempt.State.Receipt.RequestedAt
                         ? view.Facts.At

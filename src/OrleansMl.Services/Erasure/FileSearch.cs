@@ -62,9 +62,8 @@ internal sealed class FileSearch(
             }
 
             if (type is "file")
-                await attempt.EraseAsync(
-                    new(type, place, "the whole file"),
-                    () => tracked.DeleteAsync(new(file.Root!), file.Path!, cancellationToken)
+                await attempt.EraseAsync(new(type, place, "the whole file"), () =>
+                    tracked.DeleteAsync(new(file.Root!), file.Path!, cancellationToken)
                 );
             else
                 mentions.Add(type, name);
@@ -135,9 +134,8 @@ internal sealed class FileSearch(
         content.Position = 0;
 
         if (magic.SequenceEqual("PAR1"u8))
-            return parquet.Any(
-                file.Path,
-                (column, cell) => values.Identifies(cell, column, []) || values.OccursIn(cell)
+            return parquet.Any(file.Path, (column, cell) =>
+                values.Identifies(cell, column, []) || values.OccursIn(cell)
             );
         if (magic is [0x1f, 0x8b, 0x08, _])
             return Search(new GZipStream(content, CompressionMode.Decompress));

@@ -37,9 +37,8 @@ internal sealed class ResultErasure(
                     || attempt.HasRead($"data/{report.TrainingDataset}", report.CreatedAt)
                 )
             )
-                await attempt.EraseAsync(
-                    new("report", version, "the whole report"),
-                    () => grain.DeleteAsync(cancellationToken)
+                await attempt.EraseAsync(new("report", version, "the whole report"), () =>
+                    grain.DeleteAsync(cancellationToken)
                 );
         }
     }
@@ -78,15 +77,13 @@ internal sealed class ResultErasure(
 
         var belongsToModel = kind is DeletionKinds.Run && mentions.RunsOfModels.Contains(id);
         if (!belongsToModel && (contains || task.KeepsRows))
-            await attempt.EraseAsync(
-                new(kind, id, $"the whole {kind}, which {reason}"),
-                () =>
-                    deletions.DeleteAsync(
-                        task.Resource,
-                        new() { Purge = true, Force = isJob },
-                        attempt.State.Receipt.RequestedBy,
-                        cancellationToken
-                    )
+            await attempt.EraseAsync(new(kind, id, $"the whole {kind}, which {reason}"), () =>
+                deletions.DeleteAsync(
+                    task.Resource,
+                    new() { Purge = true, Force = isJob },
+                    attempt.State.Receipt.RequestedBy,
+                    cancellationToken
+                )
             );
     }
 }

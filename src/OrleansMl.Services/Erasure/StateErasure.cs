@@ -29,9 +29,8 @@ internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grain
         await database.ReadStatesAsync(Search, cancellationToken);
 
         foreach (var (state, redacted) in changes)
-            await attempt.EraseAsync(
-                new(state.Type, state.Key, "mentions in its notes"),
-                () => ReplaceAsync(state, redacted, cancellationToken)
+            await attempt.EraseAsync(new(state.Type, state.Key, "mentions in its notes"), () =>
+                ReplaceAsync(state, redacted, cancellationToken)
             );
 
         void Search(StoredState state)

@@ -231,16 +231,11 @@ public sealed class InferenceEventHandler(
         response.Release();
         using var document = JsonDocument.Parse(written.WrittenMemory);
         var root = document.RootElement;
-        return CreateOutputEvent(
-            group,
-            e,
-            response,
-            writer =>
-            {
-                writer.WritePropertyName(isV2 ? "response" : "predictions");
-                (isV2 ? root : root.GetProperty("predictions")).WriteTo(writer);
-            }
-        );
+        return CreateOutputEvent(group, e, response, writer =>
+        {
+            writer.WritePropertyName(isV2 ? "response" : "predictions");
+            (isV2 ? root : root.GetProperty("predictions")).WriteTo(writer);
+        });
     }
 
     private static EventMessage CreateOutputEvent(

@@ -37,10 +37,8 @@ public static class ExtensionRegistration
                 nameof(options)
             );
 
-        var contracts = Array.FindAll(
-            typeof(TTask).GetInterfaces(),
-            type =>
-                type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IOrleansMlTask<,>)
+        var contracts = Array.FindAll(typeof(TTask).GetInterfaces(), type =>
+            type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IOrleansMlTask<,>)
         );
         if (contracts is not [var contract])
             throw new ArgumentException(

@@ -37,16 +37,12 @@ public static class FeatureServiceCollectionExtensions
             .AddSingleton(provider => new Lazy<IInputFeatures>(
                 provider.GetRequiredService<IInputFeatures>
             ))
-            .AddWork<TrainingSetWork>(
-                TrainingSetWork.Kind,
-                rules =>
-                {
-                    rules.Version = TrainingSetWork.Version;
-                    rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 1 : 0;
-                }
-            )
-            .AddWork<PublishWork>(
-                PublishWork.Kind,
-                rules => rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 1 : 0
+            .AddWork<TrainingSetWork>(TrainingSetWork.Kind, rules =>
+            {
+                rules.Version = TrainingSetWork.Version;
+                rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 1 : 0;
+            })
+            .AddWork<PublishWork>(PublishWork.Kind, rules =>
+                rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 1 : 0
             );
 }

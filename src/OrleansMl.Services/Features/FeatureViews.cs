@@ -196,14 +196,8 @@ public sealed class FeatureViews(
                 stored,
                 stop
             );
-            return new DerivedView(
-                columns,
-                joined,
-                () =>
-                    sql.Prepare(
-                        joined.Columns,
-                        [.. requested.Select(place => view.Expressions[place])]
-                    )
+            return new DerivedView(columns, joined, () =>
+                sql.Prepare(joined.Columns, [.. requested.Select(place => view.Expressions[place])])
             );
         }
         var opened = stored is null
@@ -220,15 +214,15 @@ public sealed class FeatureViews(
     )
     {
         var name = reference.Split('@')[0];
-        int? version =
-            pins.Next
+        int? version = pins.Next
             ?? (
                 name == reference
                     ? null
                     : int.Parse(reference[(name.Length + 1)..], CultureInfo.InvariantCulture)
             );
-        var view =
-            await grains.GetGrain<IFeatureViewGrain>(name).GetAsync(version, cancellationToken)
+        var view = await grains
+            .GetGrain<IFeatureViewGrain>(name)
+            .GetAsync(version, cancellationToken)
             ?? throw new NotFoundException(
                 $"Feature view {name}{(version is null ? "" : $"@{version}")} was not found. Save it first."
             );
@@ -321,8 +315,7 @@ public sealed class FeatureViews(
     )
     {
         var name = reference.Split('@')[0];
-        var model =
-            await models.FindAsync(name, cancellationToken)
+        var model = await models.FindAsync(name, cancellationToken)
             ?? throw new NotFoundException($"Model '{name}' was not found.");
         var version = pins.Next is { } pinned
             ? new ModelVersionId(name, pinned)

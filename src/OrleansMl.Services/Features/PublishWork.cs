@@ -166,8 +166,7 @@ public sealed class PublishWork(
                 LaterFiles = files.Count > 1 ? [.. files.Skip(1)] : null,
                 Format = PublishedView.CurrentFormat,
                 Table = met.Table!.Id,
-                Next =
-                    met.Table.Events?.Next
+                Next = met.Table.Events?.Next
                     // A table that has none of the topic's events yet.
                     ?? (
                         view.Topic is null

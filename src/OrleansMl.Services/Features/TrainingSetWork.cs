@@ -226,10 +226,9 @@ public sealed class TrainingSetWork(
         CancellationToken cancellationToken
     )
     {
-        var rows =
-            await grains
-                .GetGrain<IDatasetGrain>(document.Dataset.Name)
-                .GetVersionAsync(pins.Next ?? document.Dataset.Version, cancellationToken)
+        var rows = await grains
+            .GetGrain<IDatasetGrain>(document.Dataset.Name)
+            .GetVersionAsync(pins.Next ?? document.Dataset.Version, cancellationToken)
             ?? throw new NotFoundException(
                 $"Dataset {document.Dataset} was not found. Import it first."
             );

@@ -122,12 +122,11 @@ public sealed class TrainingSets(
         while (!WorkStateMachine.HasEnded(state.Phase))
         {
             var seen = state.Revision;
-            state =
-                await GrainRetry.CallAsync(
-                    () => grain.WaitAsync(seen, cancellationToken),
-                    time,
-                    cancellationToken
-                ) ?? throw new UnavailableException($"Task '{id}' was deleted; try again.");
+            state = await GrainRetry.CallAsync(
+                () => grain.WaitAsync(seen, cancellationToken),
+                time,
+                cancellationToken
+            ) ?? throw new UnavailableException($"Task '{id}' was deleted; try again.");
         }
         return state;
     }

@@ -197,8 +197,7 @@ public sealed class FlowSteps(
         var found = call is { IsFirst: true, MayReuse: true }
             ? await GrainRetry.CallAsync(() => FindAsync(call.Id, spec, stop), time, stop)
             : null;
-        var done =
-            found
+        var done = found
             ?? await AwaitedWork.DoAsync(grains.GetGrain<IWorkGrain>(call.Id), spec, time, stop);
         if (done.Phase is not WorkPhase.Succeeded)
             throw new InvalidInputException(done.Error ?? "the task was cancelled");

@@ -44,8 +44,8 @@ public sealed class ScoreStep(
             throw new ConflictException($"The id '{id}' is already used by another job.");
 
         projects.Require(id, ResourceUses.Of(request));
-        var spec =
-            known?.Spec ?? await planner.PlanAsync(grains, request, known, by, cancellationToken);
+        var spec = known?.Spec
+            ?? await planner.PlanAsync(grains, request, known, by, cancellationToken);
         return await AwaitedWork.StartAsync(
             token => job.SubmitAsync(spec, token),
             cancellationToken
@@ -75,8 +75,7 @@ public sealed class ScoreStep(
                 IsCached = true,
             };
         var job = await CallAsync(() => StartAsync(call.Id, Parse(call.Document), call.By, stop));
-        job =
-            await AwaitedWork.WaitForEndAsync(grains, job, time, stop)
+        job = await AwaitedWork.WaitForEndAsync(grains, job, time, stop)
             ?? throw new InvalidInputException($"job {call.Id} no longer exists");
         return job.Phase is InferenceJobPhase.Succeeded
             ? Describe(job.Id, job.Spec.Model, job.ResultDataset, job.RowsDone)

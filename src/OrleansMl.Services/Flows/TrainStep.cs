@@ -54,8 +54,8 @@ public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, Ti
         var run = await AwaitedWork.FinishAsync(grains, submitted, time, stop);
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(run?.Error ?? "the training run was cancelled");
-        var evaluation =
-            run.Evaluations.FirstOrDefault(e => e.Split == "test") ?? run.Evaluations[^1];
+        var evaluation = run.Evaluations.FirstOrDefault(e => e.Split == "test")
+            ?? run.Evaluations[^1];
         return new StepResult(
             JsonSerializer.SerializeToElement(
                 new

@@ -54,15 +54,13 @@ public sealed class FunctionBinder(
         switch (rule.Kind)
         {
             case "keywords":
-                return Bind(
-                    [FindText(dataset, rule.Column!)],
-                    () => new KeywordVoter(rule, vote!.Value)
+                return Bind([FindText(dataset, rule.Column!)], () =>
+                    new KeywordVoter(rule, vote!.Value)
                 );
             case "regex":
                 RegexVoter.Check(rule);
-                return Bind(
-                    [FindText(dataset, rule.Column!)],
-                    () => new RegexVoter(rule, vote!.Value, time)
+                return Bind([FindText(dataset, rule.Column!)], () =>
+                    new RegexVoter(rule, vote!.Value, time)
                 );
             case "sql":
                 // Checking against all columns lets the error for a misspelled one suggest its name.
@@ -147,10 +145,8 @@ public sealed class FunctionBinder(
         // The table can be large, and voting does not change it, so all threads share one copy.
         Task<Voter>? loading = null;
         object? gate = null;
-        return new BoundFunction(
-            function,
-            keys,
-            stop => LazyInitializer.EnsureInitialized(ref loading, ref gate, () => LoadAsync(stop))
+        return new BoundFunction(function, keys, stop =>
+            LazyInitializer.EnsureInitialized(ref loading, ref gate, () => LoadAsync(stop))
         )
         {
             Source = LineageNodeIds.Of(table.Id),
@@ -211,8 +207,7 @@ public sealed class FunctionBinder(
         if (pinned is { } version)
             return new ModelVersionId(parts[0], version);
 
-        var model =
-            await models.FindAsync(parts[0], cancellationToken)
+        var model = await models.FindAsync(parts[0], cancellationToken)
             ?? throw new NotFoundException($"Model '{parts[0]}' was not found.");
         return ModelRoutes.Resolve(model, parts.ElementAtOrDefault(1) ?? "");
     }

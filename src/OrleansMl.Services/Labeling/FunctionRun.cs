@@ -63,8 +63,7 @@ internal sealed class FunctionRun
         CancellationToken cancellationToken
     )
     {
-        var soFar =
-            Shards.GetValueOrDefault(shard.Artifact)
+        var soFar = Shards.GetValueOrDefault(shard.Artifact)
             ?? new ShardVotes(new short[shard.Rows], FailedRows: 0);
         try
         {

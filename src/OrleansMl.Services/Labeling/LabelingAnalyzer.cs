@@ -164,24 +164,22 @@ public sealed class LabelingAnalyzer(HumanLabelReader humans, LabelingRowReader 
 
         return
         [
-            .. functions.Zip(
-                shown,
-                (function, own) =>
-                    function with
-                    {
-                        Examples =
-                        [
-                            .. function.Examples.Select(example =>
-                                example with
-                                {
-                                    Values = own.ToDictionary(
-                                        column => column.Name,
-                                        column => values[example.Row][column.Name]
-                                    ),
-                                }
-                            ),
-                        ],
-                    }
+            .. functions.Zip(shown, (function, own) =>
+                function with
+                {
+                    Examples =
+                    [
+                        .. function.Examples.Select(example =>
+                            example with
+                            {
+                                Values = own.ToDictionary(
+                                    column => column.Name,
+                                    column => values[example.Row][column.Name]
+                                ),
+                            }
+                        ),
+                    ],
+                }
             ),
         ];
     }

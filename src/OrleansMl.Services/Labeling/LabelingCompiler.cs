@@ -161,8 +161,7 @@ public sealed class LabelingCompiler(
             );
 
         var grain = grains.GetGrain<ILabelingGrain>(parts[0]);
-        var latest =
-            await grain.GetAsync(version: null, cancellationToken)
+        var latest = await grain.GetAsync(version: null, cancellationToken)
             ?? throw new NotFoundException(
                 $"The 'use' key refers to the labeling definition '{parts[0]}', which was not found. Save that definition first."
             );

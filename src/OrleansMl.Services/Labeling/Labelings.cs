@@ -37,10 +37,9 @@ public sealed class Labelings(
     {
         var pins = new PinnedVersions(inputs);
         var reference = DatasetReference.Parse(task.Labeling);
-        var labeling =
-            await grains
-                .GetGrain<ILabelingGrain>(reference.Name)
-                .GetAsync(pins.Take() ?? reference.Version, cancellationToken)
+        var labeling = await grains
+            .GetGrain<ILabelingGrain>(reference.Name)
+            .GetAsync(pins.Take() ?? reference.Version, cancellationToken)
             ?? throw new NotFoundException(
                 $"Labeling '{task.Labeling}' was not found. Save it with 'oml labeling create'."
             );

@@ -42,27 +42,22 @@ internal sealed class KeyAlerts(
         if (!verdict.IsAnomaly || _settings!.Output is null)
             return;
 
-        Add(
-            "anomaly",
-            item.Event.Message.Id,
-            item.Row.Key!,
-            writer =>
-            {
-                writer.WriteString("event", item.Event.Message.Id);
-                writer.WriteString("time", item.Row.Time!.Value);
-                writer.WriteNumber("value", item.Row.Actual!.Value);
-                writer.WriteNumber("expected", verdict.Expected);
-                writer.WriteNumber("lower", verdict.Lower);
-                writer.WriteNumber("upper", verdict.Upper);
-                writer.WriteNumber("score", verdict.Score);
-                writer.WriteString(
-                    "reason",
-                    verdict.IsStuck ? "stuck"
-                        : item.Row.Actual > verdict.Expected ? "high"
-                        : "low"
-                );
-            }
-        );
+        Add("anomaly", item.Event.Message.Id, item.Row.Key!, writer =>
+        {
+            writer.WriteString("event", item.Event.Message.Id);
+            writer.WriteString("time", item.Row.Time!.Value);
+            writer.WriteNumber("value", item.Row.Actual!.Value);
+            writer.WriteNumber("expected", verdict.Expected);
+            writer.WriteNumber("lower", verdict.Lower);
+            writer.WriteNumber("upper", verdict.Upper);
+            writer.WriteNumber("score", verdict.Score);
+            writer.WriteString(
+                "reason",
+                verdict.IsStuck ? "stuck"
+                    : item.Row.Actual > verdict.Expected ? "high"
+                    : "low"
+            );
+        });
     }
 
     /// <summary>Adds an alert for each key that has fallen silent since a time, and returns the time up to which keys were checked.</summary>
@@ -91,11 +86,8 @@ internal sealed class KeyAlerts(
         foreach (var key in waiting.Where(key => key.ArrivalTicks <= cutoff))
         {
             var arrival = new DateTimeOffset(key.ArrivalTicks, TimeSpan.Zero);
-            Add(
-                "silence",
-                $"silence-{lease.Partition}-{key.ArrivalTicks}",
-                key.Key,
-                writer => writer.WriteString("lastEventAt", arrival)
+            Add("silence", $"silence-{lease.Partition}-{key.ArrivalTicks}", key.Key, writer =>
+                writer.WriteString("lastEventAt", arrival)
             );
         }
 

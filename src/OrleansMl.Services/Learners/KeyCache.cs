@@ -128,10 +128,7 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
                     );
 
                 // Even an attempt that seems to fail may have stored the key.
-                var row = entry.Row with
-                {
-                    IsNew = entry.IsNew,
-                };
+                var row = entry.Row with { IsNew = entry.IsNew };
                 entry.IsNew = false;
                 return (row, entry.State.ToBytes(buffer));
             }

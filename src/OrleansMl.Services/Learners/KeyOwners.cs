@@ -80,8 +80,7 @@ internal sealed class KeyOwners(
         var started = time.GetTimestamp();
 
         // The first attempt uses the cached owner, and bypasses Polly because nearly every call ends there.
-        var result =
-            await TryCallAsync()
+        var result = await TryCallAsync()
             ?? await Retry.ExecuteAsync(RefreshAndCallAsync, time, cancellationToken);
         return result!.Value;
 

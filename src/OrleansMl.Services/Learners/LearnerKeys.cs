@@ -272,38 +272,35 @@ internal sealed class LearnerKeys(
     )
     {
         var detector = KeyState.Read(view.State!).Detector ?? new SeriesDetector();
-        return Array.ConvertAll(
-            rows,
-            row =>
+        return Array.ConvertAll(rows, row =>
+        {
+            var time = (row.Time ?? services.Time.GetUtcNow()).ToUnixTimeMilliseconds();
+            var verdict = detector.Score(time, row.Actual, rules);
+            return new KeyPrediction
             {
-                var time = (row.Time ?? services.Time.GetUtcNow()).ToUnixTimeMilliseconds();
-                var verdict = detector.Score(time, row.Actual, rules);
-                return new KeyPrediction
+                Value = verdict.Expected,
+                Events = view.Events,
+                Anomaly = new()
                 {
-                    Value = verdict.Expected,
-                    Events = view.Events,
-                    Anomaly = new()
-                    {
-                        Lower = verdict.Lower,
-                        Upper = verdict.Upper,
-                        Score = verdict.Score,
-                        IsAnomaly = verdict.IsAnomaly,
-                        IsStuck = verdict.IsStuck,
-                        IsWarmingUp = verdict.IsWarmingUp,
-                    },
-                    Contributions =
-                        explain && detector.Explain(time, rules) is var parts
-                            ? new Dictionary<string, double>
-                            {
-                                ["level"] = parts.Level,
-                                ["daily"] = parts.Daily,
-                                ["weekly"] = parts.Weekly,
-                            }
-                            : null,
-                    Warnings = warnings,
-                };
-            }
-        );
+                    Lower = verdict.Lower,
+                    Upper = verdict.Upper,
+                    Score = verdict.Score,
+                    IsAnomaly = verdict.IsAnomaly,
+                    IsStuck = verdict.IsStuck,
+                    IsWarmingUp = verdict.IsWarmingUp,
+                },
+                Contributions =
+                    explain && detector.Explain(time, rules) is var parts
+                        ? new Dictionary<string, double>
+                        {
+                            ["level"] = parts.Level,
+                            ["daily"] = parts.Daily,
+                            ["weekly"] = parts.Weekly,
+                        }
+                        : null,
+                Warnings = warnings,
+            };
+        });
     }
 
     private string[]? Warn(

@@ -297,8 +297,7 @@ internal sealed partial class RangeKeys
             )
             {
                 Worst = worst,
-                HeldBack =
-                    _obstacle?.Reason
+                HeldBack = _obstacle?.Reason
                     ?? (
                         _services.Time.GetUtcNow() - _fallbackUsedAt < FallbackPeriod
                             ? _fallbackReason

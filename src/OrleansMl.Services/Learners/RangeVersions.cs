@@ -129,8 +129,7 @@ internal sealed class RangeVersions(
             );
 
         var scorer = new SampleScorer(spec, target, _history, services);
-        var scored =
-            (isCurrent ? key.PreviewSamples : null)
+        var scored = (isCurrent ? key.PreviewSamples : null)
             ?? (await scorer.ScoreAsync([copy], cancellationToken))[0];
         lock (cache.Gate)
         {

@@ -31,11 +31,10 @@ internal sealed class VersionMove(
 
         var old = _history.Current;
         var next = await services.DescribeAsync(wanted.Model!, _history, cancellationToken);
-        next =
-            _history.BaseVersions.Find(each =>
-                !each.MixesUnits
-                && (each.Version, each.File, each.Layout) == (next.Version, next.File, next.Layout)
-            ) ?? next;
+        next = _history.BaseVersions.Find(each =>
+            !each.MixesUnits
+            && (each.Version, each.File, each.Layout) == (next.Version, next.File, next.Layout)
+        ) ?? next;
 
         // Keys that the old unit was right for are compared with their own version.
         var source = old.MixesUnits ? _history.Previous! : old;
@@ -86,10 +85,8 @@ internal sealed class VersionMove(
         );
         var carrier = new KeyCarrier(_history, next, state.Effects, _retention);
         state.Effects.Calibrate([
-            .. keys.Values.Zip(
-                scored,
-                (key, samples) =>
-                    (carrier.Carry(key, samples, samples.LastOrDefault()).Key, samples)
+            .. keys.Values.Zip(scored, (key, samples) =>
+                (carrier.Carry(key, samples, samples.LastOrDefault()).Key, samples)
             ),
         ]);
     }

@@ -218,10 +218,15 @@ public sealed class LimitRegistry(
 
     private LimitedSubject Get(string name, LimitPolicy policy, long revision)
     {
-        var subject = _subjects.GetOrAdd(
+        var subject = _subjects.GetOrAdd(name, _ => new LimitedSubject(
             name,
-            _ => new LimitedSubject(name, policy, revision, _instance, source, options.Value, time)
-        );
+            policy,
+            revision,
+            _instance,
+            source,
+            options.Value,
+            time
+        ));
         subject.SetPolicy(policy, revision);
         return subject;
     }

@@ -90,8 +90,7 @@ public static class LineageNodeIds
         {
             Made = Of(manifest.Id),
             Operation = operation,
-            Hash =
-                manifest.Origin?.Hash
+            Hash = manifest.Origin?.Hash
                 ?? Derivations.HashOf([operation, .. inputs, manifest.Source]),
             Inputs = inputs,
             By = manifest.Lineage is { } lineage ? $"job/{lineage.Job}" : "",

@@ -37,11 +37,7 @@ public sealed class LineageStubs(ICatalog catalog, Derivations derivations, Time
             return;
 
         // An inbox recognizes the files that it has imported by their sources, or else by the text and the inputs.
-        var stub = step with
-        {
-            DeletedAt = step.DeletedAt ?? time.GetUtcNow(),
-            Hash = "",
-        };
+        var stub = step with { DeletedAt = step.DeletedAt ?? time.GetUtcNow(), Hash = "" };
         if (step.Sources is not null)
             stub = stub with
             {

@@ -109,8 +109,7 @@ internal sealed partial class QualityJoin(
                 - statuses.Count(status =>
                     status is not (JoinStatus.Unknown or JoinStatus.WithoutInputs)
                 ),
-            Warning =
-                problems.Find(problem => problem is not null)
+            Warning = problems.Find(problem => problem is not null)
                 ?? TableQueries.FindScattered(usable)
                 ?? (statuses.Contains(JoinStatus.WithoutInputs) ? WithoutInputs : null),
         };

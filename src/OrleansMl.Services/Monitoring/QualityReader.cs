@@ -254,8 +254,8 @@ internal sealed class QualityReader(IQualityStore store, IModelSource models) : 
             )
         )
         {
-            var name =
-                metric ?? (evaluator.ChooseMetric([.. sums.Values]) ?? evaluator.Primary).Name;
+            var name = metric
+                ?? (evaluator.ChooseMetric([.. sums.Values]) ?? evaluator.Primary).Name;
             arms[version] = QualityMeasures.OfArm(evaluator, sums[version], name);
         }
         return arms;

@@ -58,8 +58,7 @@ internal sealed class WatchProfiles(
         if (_profiles.TryGetValue(key, out var known))
             return known;
 
-        var record =
-            await models.FindVersionAsync(version, cancellationToken)
+        var record = await models.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
         var profile =
             policy.Reference is null && record.Lineage.Bundle?.Reference is { } bundled

@@ -90,19 +90,16 @@ public sealed class QuantizationBench(
         {
             var earlier = predictions;
             return versions
-                .WithModel(
-                    path,
-                    async tensors =>
-                    {
-                        var inputs = await CompleteAsync(original, tensors, stop);
-                        var outputs = await DedicatedThread.RunAsync(
-                            () => session.Run(inputs, []),
-                            stop
-                        );
-                        sample ??= inputs;
-                        return outputs;
-                    }
-                )
+                .WithModel(path, async tensors =>
+                {
+                    var inputs = await CompleteAsync(original, tensors, stop);
+                    var outputs = await DedicatedThread.RunAsync(
+                        () => session.Run(inputs, []),
+                        stop
+                    );
+                    sample ??= inputs;
+                    return outputs;
+                })
                 .CompareAsync(
                     scored.Value.Inputs,
                     scored.Value.Document,

@@ -14,9 +14,8 @@ internal static class QuantizationServiceCollectionExtensions
     )
     {
         services.AddSingleton<QuantizationBench>();
-        services.AddWork<QuantizeWork>(
-            QuantizeDocument.Kind,
-            options => options.Slots = _ => roles.Contains(SiloRoles.Serve) ? 1 : 0
+        services.AddWork<QuantizeWork>(QuantizeDocument.Kind, options =>
+            options.Slots = _ => roles.Contains(SiloRoles.Serve) ? 1 : 0
         );
     }
 }

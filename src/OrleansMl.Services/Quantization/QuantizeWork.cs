@@ -40,8 +40,7 @@ public sealed class QuantizeWork(
         ArgumentNullException.ThrowIfNull(document);
 
         var parts = document.Model.Split('@');
-        var model =
-            await grains.GetGrain<IModelGrain>(parts[0]).GetAsync(cancellationToken)
+        var model = await grains.GetGrain<IModelGrain>(parts[0]).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{parts[0]}' was not found.");
         var original = await GetAsync(
             ModelRoutes.Resolve(model, parts.ElementAtOrDefault(1) ?? ""),

@@ -69,8 +69,7 @@ internal sealed partial class ReportBuilder(
             };
         }
 
-        var runtime =
-            engine
+        var runtime = engine
             ?? throw new UnavailableException(
                 "This silo has no inference engine, so it cannot compute reports."
             );

@@ -73,11 +73,9 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
             IsHeldOut = data.Selection.IsHeldOut,
             Training = training.Rows,
             TrainingPredictions = training.Predictions with { ClassCount = classes.Count },
-            MembershipObstacle =
-                data.Selection.MembershipObstacle
+            MembershipObstacle = data.Selection.MembershipObstacle
                 ?? (training.Rows.Count == 0 ? "the dataset has no labeled training rows" : null),
-            NetworkObstacle =
-                context.NetworkObstacle
+            NetworkObstacle = context.NetworkObstacle
                 ?? (
                     hasNewClasses
                         ? "some rows have a label that the network has no output for"

@@ -40,14 +40,11 @@ public static class ReportServiceCollectionExtensions
 
         services.AddSingleton<ReportDataLoader>().AddSingleton<ReportBuilder>();
         services.AddHostedService<AutomaticReports>();
-        return services.AddWork<ReportWork>(
-            ReportDocument.Kind,
-            rules =>
-            {
-                rules.WaitsForComputeSlots = true;
-                rules.Version = 2;
-                rules.Slots = _ => roles.Contains(SiloRoles.Serve) ? 4 : 0;
-            }
-        );
+        return services.AddWork<ReportWork>(ReportDocument.Kind, rules =>
+        {
+            rules.WaitsForComputeSlots = true;
+            rules.Version = 2;
+            rules.Slots = _ => roles.Contains(SiloRoles.Serve) ? 4 : 0;
+        });
     }
 }

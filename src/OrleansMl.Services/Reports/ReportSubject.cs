@@ -45,9 +45,9 @@ internal sealed record ReportSubject(
             parts.ElementAtOrDefault(1) ?? "latest",
             cancellationToken
         );
-        var version =
-            (number is null ? null : await model.GetVersionAsync(number.Value, cancellationToken))
-            ?? throw new NotFoundException($"Model version {request.Model} was not found.");
+        var version = (
+            number is null ? null : await model.GetVersionAsync(number.Value, cancellationToken)
+        ) ?? throw new NotFoundException($"Model version {request.Model} was not found.");
         if (ReportTarget.FindObstacle(version) is { } obstacle)
             return new(version, null, obstacle);
         if (
@@ -68,10 +68,9 @@ internal sealed record ReportSubject(
                     $"dataset: {version.Id} was not trained in this cluster, so you must specify a labeled dataset for the report. Run: oml model report {version.Id} --data DATASET --label COLUMN"
                 )
         );
-        var dataset =
-            await grains
-                .GetGrain<IDatasetGrain>(reference.Name)
-                .DescribeVersionAsync(reference.Version, cancellationToken)
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(reference.Name)
+            .DescribeVersionAsync(reference.Version, cancellationToken)
             ?? throw new NotFoundException(
                 $"Dataset version {reference} was not found. Choose another dataset (--data)."
             );
@@ -120,13 +119,10 @@ internal sealed record ReportSubject(
         Task<(DatasetVersionId Training, DatasetVersionId Evaluated)?> FindOriginalsAsync(
             DatasetVersionId evaluated
         ) =>
-            OriginalDatasets.FindAsync(
-                version,
-                evaluated,
-                async id =>
-                    await grains
-                        .GetGrain<IDatasetGrain>(id.Name)
-                        .DescribeVersionAsync(id.Version, cancellationToken)
+            OriginalDatasets.FindAsync(version, evaluated, async id =>
+                await grains
+                    .GetGrain<IDatasetGrain>(id.Name)
+                    .DescribeVersionAsync(id.Version, cancellationToken)
             );
     }
 

@@ -53,8 +53,7 @@ internal sealed class Cycles(IGrainFactory grains, IOutcomeRowStore store)
     )
     {
         var grain = grains.GetGrain<IModelGrain>(model);
-        var snapshot =
-            await grain.GetAsync(cancellationToken)
+        var snapshot = await grain.GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var id = ModelRoutes.Resolve(snapshot, "");
         return (

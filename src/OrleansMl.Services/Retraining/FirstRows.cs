@@ -31,8 +31,8 @@ internal sealed class FirstRows(
         var id = version.Lineage.Dataset!.Value;
         projects.Require(version.Id.Name, ResourceUse.Read(ResourceKind.Dataset, id.Name));
         return await grains
-                .GetGrain<IDatasetGrain>(id.Name)
-                .GetVersionAsync(id.Version, cancellationToken)
+            .GetGrain<IDatasetGrain>(id.Name)
+            .GetVersionAsync(id.Version, cancellationToken)
             ?? throw new InvalidInputException(
                 $"{version.Id} cannot be updated, because its training rows, {id}, were deleted. Restore them from the trash, or train the model again."
             );
@@ -163,10 +163,8 @@ internal sealed class FirstRows(
     )
     {
         var place = OutcomeColumns.IndexOf(schema, key);
-        return BatchRows.Where(
-            batch,
-            schema,
-            row => !keys.Contains(RowId.TextOf(schema[place], batch.Columns[place], row) ?? "")
+        return BatchRows.Where(batch, schema, row =>
+            !keys.Contains(RowId.TextOf(schema[place], batch.Columns[place], row) ?? "")
         );
     }
 

@@ -139,9 +139,8 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
     {
         var rows = (await datasets.FindAsync(cycle.Dataset, version: null, cancellationToken))!;
         var held = await datasets.FindAsync(cycle.HeldDataset, version: null, cancellationToken);
-        var (taken, kept) = ShardPart.Divide(
-            rows,
-            version => version > after && version <= through
+        var (taken, kept) = ShardPart.Divide(rows, version =>
+            version > after && version <= through
         );
         if (taken.Count == 0)
             return (cycle, null);
@@ -330,12 +329,9 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         return
         [
             .. read.Select(each =>
-                    BatchRows.Where(
-                        each.Batch,
-                        each.Schema,
-                        row =>
-                            each.Predictions[row].Id is not null
-                            && !moved.ContainsKey(each.Predictions[row])
+                    BatchRows.Where(each.Batch, each.Schema, row =>
+                        each.Predictions[row].Id is not null
+                        && !moved.ContainsKey(each.Predictions[row])
                     )
                 )
                 .Where(batch => batch.Rows > 0),

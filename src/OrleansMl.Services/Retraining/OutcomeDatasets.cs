@@ -149,9 +149,8 @@ internal sealed class OutcomeDatasets(
             var read = await ReadAsync(
                 part.Shard,
                 [
-                    .. part.Schema.IntersectBy(
-                        schema.Select(column => column.Name),
-                        column => column.Name
+                    .. part.Schema.IntersectBy(schema.Select(column => column.Name), column =>
+                        column.Name
                     ),
                 ],
                 cancellationToken

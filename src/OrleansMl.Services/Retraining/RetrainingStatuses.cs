@@ -32,8 +32,7 @@ internal sealed class RetrainingStatuses(
         CancellationToken cancellationToken
     )
     {
-        var snapshot =
-            await grains.GetGrain<IModelGrain>(model).GetAsync(cancellationToken)
+        var snapshot = await grains.GetGrain<IModelGrain>(model).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var serving = (
             await grains.GetGrain<IModelServingGrain>(model).GetAsync(cancellationToken)
@@ -137,8 +136,10 @@ internal sealed class RetrainingStatuses(
 
         var topic = cycle.Champion.Topic;
         var last = await DescribeLastAsync(flow, cancellationToken) ?? "";
-        var unusable =
-            (await topics.FindViewAsync(cycle.Champion, cancellationToken))?.Published?.Notes ?? [];
+        var unusable = (await topics.FindViewAsync(cycle.Champion, cancellationToken))
+            ?.Published
+            ?.Notes
+            ?? [];
         var schedule = flow.Next is [var time, ..]
             ? Invariant($", at {time.UtcDateTime:yyyy-MM-dd HH:mm} UTC")
             : "";

@@ -54,8 +54,7 @@ internal sealed class RetrainingSwitch(
 
         // The flow comes first, so that a failure in between leaves no stored inputs that nothing collects.
         var flow = FlowOf(model);
-        var existing =
-            await flow.GetAsync(cancellationToken)
+        var existing = await flow.GetAsync(cancellationToken)
             ?? await flow.SetAsync(RetrainingFlow.Write(model), by, expected: 0, cancellationToken);
         var next = policy with { Keep = [.. policy.Keep.Union(task.Weights)], IsStopped = false };
         var before = await ChangePolicyAsync(model, _ => next, by, cancellationToken);
@@ -181,8 +180,7 @@ internal sealed class RetrainingSwitch(
         if (cycle.State.AcceptedBy == command)
             return;
 
-        var version =
-            cycle.RolledBack
+        var version = cycle.RolledBack
             ?? throw new ConflictException(
                 $"Model '{model}' has no rollback whose events could be accepted."
             );

@@ -71,10 +71,8 @@ internal sealed class RowCorrections(OutcomeDatasets datasets)
 
         DatasetBatch Correct(DatasetBatch batch)
         {
-            var kept = Remove(
-                batch,
-                schema,
-                row => repeated.GetValueOrDefault(row) is { Truth: null } || suspects.Contains(row)
+            var kept = Remove(batch, schema, row =>
+                repeated.GetValueOrDefault(row) is { Truth: null } || suspects.Contains(row)
             );
             var predictions = OutcomeColumns.Identify(kept, schema);
             var corrected = OutcomeBatches.Replace(

@@ -57,8 +57,7 @@ internal sealed class UpdateStep(
                 stop
             );
             await Cycles.PublishAlertsAsync(cycle.Model, cycle.State, stop);
-            var rows =
-                await datasets.FindAsync(cycle.Dataset, version: null, stop)
+            var rows = await datasets.FindAsync(cycle.Dataset, version: null, stop)
                 ?? throw new InvalidInputException(
                     $"The dataset '{cycle.Dataset}' was not found. Run the step '{RetrainingFlow.Collect}' first."
                 );
@@ -202,8 +201,7 @@ internal sealed class UpdateStep(
             return null;
 
         var id = call.Id + BasisSuffix;
-        var run =
-            await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(stop)
+        var run = await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(stop)
             ?? await SubmitAsync(call, id, await WriteTrainingAsync(cycle, earlier, stop), stop);
         var trained = await FinishAsync(cycle, run, stop);
         await Cycles.ChangeAsync(

@@ -38,17 +38,15 @@ public sealed class ScoringPlanner(
         ArgumentNullException.ThrowIfNull(grains);
         ArgumentNullException.ThrowIfNull(request);
         // A resubmission keeps the originally resolved version.
-        var number =
-            request.DatasetVersion
+        var number = request.DatasetVersion
             ?? (
                 known?.Spec.Dataset is { } dataset && dataset.Name == request.Dataset
                     ? dataset.Version
                     : null
             );
-        var manifest =
-            await grains
-                .GetGrain<IDatasetGrain>(request.Dataset)
-                .GetVersionAsync(number, cancellationToken)
+        var manifest = await grains
+            .GetGrain<IDatasetGrain>(request.Dataset)
+            .GetVersionAsync(number, cancellationToken)
             ?? throw new NotFoundException(
                 $"Dataset {request.Dataset}@{(request.DatasetVersion is { } version ? version : "latest")} was not found. Import it first."
             );
@@ -110,8 +108,7 @@ public sealed class ScoringPlanner(
             PredictionIds = request.PredictionIds,
             Output = request.Output,
             Increment = increment,
-            ChunkRows =
-                request.ChunkRows
+            ChunkRows = request.ChunkRows
                 // A resubmission keeps its job's chunks, because another size would be a conflict.
                 ?? (isLight ? known?.Spec.ChunkRows : null)
                 ?? (int)

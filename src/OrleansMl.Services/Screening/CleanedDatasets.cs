@@ -85,10 +85,8 @@ public sealed class CleanedDatasets(
             foreach (var batch in shards.ReadRows(path, source.Schema, 0, rows, withLines: true))
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var remaining = BatchRows.Where(
-                    batch,
-                    source.Schema,
-                    row => !removed.Contains(first + row)
+                var remaining = BatchRows.Where(batch, source.Schema, row =>
+                    !removed.Contains(first + row)
                 );
                 first += batch.Rows;
                 if (remaining.Rows == 0)

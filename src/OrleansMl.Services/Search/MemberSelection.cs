@@ -38,11 +38,8 @@ internal sealed class MemberSelection(
 
     /// <summary>Returns the estimated seconds to score members on some folds and to train them on all rows.</summary>
     public double FinalSeconds(IEnumerable<SearchTrial> members, int folds) =>
-        FinalTrainingCost.Seconds(
-            members,
-            folds,
-            trials.ParallelFits,
-            trial => FinalTrainingCost.Growth(trial, SpaceOf(trial), trials.RowsFactor)
+        FinalTrainingCost.Seconds(members, folds, trials.ParallelFits, trial =>
+            FinalTrainingCost.Growth(trial, SpaceOf(trial), trials.RowsFactor)
         );
 
     /// <summary>Returns how long before the end of the budget the trials must stop.</summary>

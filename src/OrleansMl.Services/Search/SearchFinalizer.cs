@@ -123,8 +123,7 @@ public sealed class SearchFinalizer(
             throw new InvalidInputException(
                 $"The search's final model could not be trained: {run?.Error ?? "its run was cancelled"}"
             );
-        var judged =
-            run.Evaluations.FirstOrDefault(e => e.Split == "cross_validation")
+        var judged = run.Evaluations.FirstOrDefault(e => e.Split == "cross_validation")
             ?? run.Evaluations[^1];
         return state with
         {

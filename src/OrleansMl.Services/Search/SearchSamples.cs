@@ -32,10 +32,8 @@ public sealed class SearchSamples(
             return null;
 
         var dataset = await SearchRows.GetAsync(grains, state, cancellationToken);
-        var sampler = new FoldSampler(
-            SearchSubject.ConfigOf(space.Space),
-            dataset,
-            columns => reader.Read(dataset, columns, cancellationToken)
+        var sampler = new FoldSampler(SearchSubject.ConfigOf(space.Space), dataset, columns =>
+            reader.Read(dataset, columns, cancellationToken)
         );
         var sample = await ScoringCalls.OffPoolAsync(
             () => sampler.Draw(maxRows),

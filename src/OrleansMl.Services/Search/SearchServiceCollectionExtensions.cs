@@ -21,17 +21,14 @@ public static class SearchServiceCollectionExtensions
             .AddSingleton<SearchSetup>()
             .AddSingleton<SearchSamples>()
             .AddSingleton<SearchFinalizer>()
-            .AddWork<SearchWork>(
-                SearchWork.Kind,
-                rules =>
-                {
-                    // The longest suffix of a trial.
-                    rules.MaxIdLength = ResourceName.MaxLength - ".t999.99".Length;
-                    rules.WaitsForComputeSlots = true;
-                    rules.Version = 2;
+            .AddWork<SearchWork>(SearchWork.Kind, rules =>
+            {
+                // The longest suffix of a trial.
+                rules.MaxIdLength = ResourceName.MaxLength - ".t999.99".Length;
+                rules.WaitsForComputeSlots = true;
+                rules.Version = 2;
 
-                    // A search only waits for its trials, which use the training slots.
-                    rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 4 : 0;
-                }
-            );
+                // A search only waits for its trials, which use the training slots.
+                rules.Slots = _ => roles.Contains(SiloRoles.Train) ? 4 : 0;
+            });
 }

@@ -137,9 +137,11 @@ public sealed class SearchSetup(
         );
         return
         [
-            .. pinned.Zip(
-                references,
-                (encoder, reference) => encoder with { Reference = reference }
+            .. pinned.Zip(references, (encoder, reference) =>
+                encoder with
+                {
+                    Reference = reference,
+                }
             ),
         ];
     }
@@ -191,8 +193,8 @@ public sealed class SearchSetup(
     {
         var reference = DatasetReference.Parse(dataset);
         return await grains
-                .GetGrain<IDatasetGrain>(reference.Name)
-                .GetVersionAsync(reference.Version, cancellationToken)
+            .GetGrain<IDatasetGrain>(reference.Name)
+            .GetVersionAsync(reference.Version, cancellationToken)
             ?? throw new NotFoundException($"Dataset {reference} was not found. Import it first.");
     }
 

@@ -24,8 +24,8 @@ internal sealed class SearchTrials(
 
     private readonly TrialTasks _tasks = new(grains, search, time);
     private readonly SearchConstraints _constraints = SearchConstraints.Of(document.Constraints);
-    private readonly bool _halves =
-        document.Halving ?? state.Rows >= SearchSetup.HalvingRows && state.Folds > 1;
+    private readonly bool _halves = document.Halving
+        ?? state.Rows >= SearchSetup.HalvingRows && state.Folds > 1;
 
     // Folds are scored at the default threshold, where a rare class has an F1 near zero however good the model is.
     private readonly bool _usesFoldScores = !SearchThreshold.TuningChanges(

@@ -58,8 +58,7 @@ public sealed class ClusterKeyRotation(
             throw new ConflictException(
                 $"Key '{read[0].Id}' was created at {read[0].CreatedAt:O} and will not be used for signing until {begins:O}. Wait until then before rotating the key again."
             );
-        var made =
-            await keys.AddAsync(read[0].Id, cancellationToken)
+        var made = await keys.AddAsync(read[0].Id, cancellationToken)
             ?? throw new ConflictException("Another silo rotated the key at the same time.");
         ring.Apply(await keys.ReadAsync(cancellationToken));
         return new ClusterKeyResponse

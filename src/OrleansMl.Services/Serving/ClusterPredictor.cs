@@ -46,9 +46,8 @@ internal sealed class ClusterPredictor(
         catch (Exception error) when (LoadQuarantine.Caused(error))
         {
             if (
-                await TryPeersAsync(
-                    version,
-                    service => service.LoadAsync(version, cancellationToken)
+                await TryPeersAsync(version, service =>
+                    service.LoadAsync(version, cancellationToken)
                 )
                 is null
             )
@@ -70,9 +69,8 @@ internal sealed class ClusterPredictor(
             when (LoadQuarantine.Caused(error) && MessageSizeFilter.Fits(request))
         {
             if (
-                await TryPeersAsync(
-                    version,
-                    service => service.PredictAsync(version, request, cancellationToken)
+                await TryPeersAsync(version, service =>
+                    service.PredictAsync(version, request, cancellationToken)
                 ) is
                 { } response
             )
@@ -186,10 +184,8 @@ internal sealed class ClusterPredictor(
         InferenceRequest request,
         CancellationToken cancellationToken
     ) =>
-        OnAsync(
-            silo,
-            version,
-            service => service.PredictAsync(version, request, cancellationToken)
+        OnAsync(silo, version, service =>
+            service.PredictAsync(version, request, cancellationToken)
         );
 
     private async Task<T> OnAsync<T>(

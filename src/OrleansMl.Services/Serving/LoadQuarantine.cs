@@ -125,9 +125,8 @@ public sealed class LoadQuarantine
         var doublings = Math.Min(marks.Length - MaxInterruptions, MaxDoublings);
         var end = new DateTimeOffset(marks.LastWriteTimeUtc) + (_duration * Math.Pow(2, doublings));
         if (_time.GetUtcNow() < end)
-            ImmutableInterlocked.Update(
-                ref _byPath,
-                all => all.SetItem(path, (name, marks.Length, end))
+            ImmutableInterlocked.Update(ref _byPath, all =>
+                all.SetItem(path, (name, marks.Length, end))
             );
     }
 

@@ -150,12 +150,11 @@ internal sealed partial class ModelLoader(
 
     private async Task<ModelVersionSnapshot> FindAllowedAsync(ModelVersionId version)
     {
-        var record =
-            await SiloFailures.RetryAsync(() =>
-                grains
-                    .GetGrain<IModelGrain>(version.Name)
-                    .GetVersionAsync(version.Version, CancellationToken.None)
-            ) ?? throw new NotFoundException($"Model version {version} was not found.");
+        var record = await SiloFailures.RetryAsync(() =>
+            grains
+                .GetGrain<IModelGrain>(version.Name)
+                .GetVersionAsync(version.Version, CancellationToken.None)
+        ) ?? throw new NotFoundException($"Model version {version} was not found.");
         var isAllowed = await SiloFailures.RetryAsync(() =>
             grains
                 .GetGrain<IModelResidencyGrain>(version.Name)
@@ -215,10 +214,8 @@ internal sealed partial class ModelLoader(
     ) =>
         layout is null
             ? null
-            : await PartLeases.AcquireAsync(
-                projects?.OwnerOf(record.Id.Name) ?? "",
-                layout,
-                part => FetchAsync(files, record, part)
+            : await PartLeases.AcquireAsync(projects?.OwnerOf(record.Id.Name) ?? "", layout, part =>
+                FetchAsync(files, record, part)
             );
 
     /// <summary>Fetches one of a version's files. After a timeout the download continues, and the next load waits for the remainder.</summary>

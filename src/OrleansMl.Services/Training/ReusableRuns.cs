@@ -29,8 +29,7 @@ internal sealed class ReusableRuns(IGrainFactory grains, Derivations derivations
         CancellationToken cancellationToken
     )
     {
-        var derivation =
-            await derivations.FindAsync(HashOf(spec, spec.Config), cancellationToken)
+        var derivation = await derivations.FindAsync(HashOf(spec, spec.Config), cancellationToken)
             ?? await FindByOriginalConfigAsync(spec, cancellationToken);
 
         // Another run may have taken the ID of a purged one.

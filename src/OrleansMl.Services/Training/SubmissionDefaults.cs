@@ -46,10 +46,8 @@ public sealed class SubmissionDefaults(
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         return await DedicatedThread.RunAsync(
             () =>
-                AutoModelType.Resolve(
-                    config,
-                    data.AsSource(),
-                    columns => rows.Read(data.Rows, columns, cancellationToken)
+                AutoModelType.Resolve(config, data.AsSource(), columns =>
+                    rows.Read(data.Rows, columns, cancellationToken)
                 ),
             cancellationToken
         );

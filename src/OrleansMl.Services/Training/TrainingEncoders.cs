@@ -26,8 +26,7 @@ public sealed class TrainingEncoders(IGrainFactory grains, ILocalArtifacts local
         List<PinnedEncoder> pinned = [];
         foreach (var reference in references)
         {
-            var version =
-                await FindAsync(reference, cancellationToken)
+            var version = await FindAsync(reference, cancellationToken)
                 ?? throw new NotFoundException(
                     $"The encoder '{reference}' was not found. {EncoderAdvice.Import}"
                 );
@@ -61,9 +60,8 @@ public sealed class TrainingEncoders(IGrainFactory grains, ILocalArtifacts local
         return
         [
             .. pinned,
-            .. inherited.ExceptBy(
-                pinned.Select(encoder => encoder.Version),
-                encoder => encoder.Version
+            .. inherited.ExceptBy(pinned.Select(encoder => encoder.Version), encoder =>
+                encoder.Version
             ),
         ];
     }
@@ -105,10 +103,8 @@ public sealed class TrainingEncoders(IGrainFactory grains, ILocalArtifacts local
                 .RunAsync(
                     () =>
                         plan([
-                            .. encoders.Zip(
-                                leases,
-                                (encoder, lease) =>
-                                    new EncoderFile(encoder, lease.Path) { Open = File.OpenRead }
+                            .. encoders.Zip(leases, (encoder, lease) =>
+                                new EncoderFile(encoder, lease.Path) { Open = File.OpenRead }
                             ),
                         ]),
                     cancellationToken

@@ -91,14 +91,12 @@ public sealed class TrainingStarts(
     {
         var reference = ModelStepReference.Parse(name)!.Value;
         var grain = grains.GetGrain<IModelGrain>(reference.Model);
-        var model =
-            await grain.GetAsync(cancellationToken)
+        var model = await grain.GetAsync(cancellationToken)
             ?? throw new NotFoundException(
                 $"Model '{reference.Model}', named in start_from, was not found."
             );
         var id = ModelRoutes.Resolve(model, reference.Reference);
-        var version =
-            await grain.GetVersionAsync(id.Version, cancellationToken)
+        var version = await grain.GetVersionAsync(id.Version, cancellationToken)
             ?? throw new NotFoundException($"Model version {id} was not found.");
 
         // Retraining from the champion must keep working after its INT8 version was promoted.
@@ -114,8 +112,7 @@ public sealed class TrainingStarts(
                         .GetGrain<IModelGrain>(original.Name)
                         .GetVersionAsync(original.Version, cancellationToken)
                     : null;
-            version =
-                source
+            version = source
                 ?? throw new InvalidInputException(
                     $"{id} is quantized and cannot be trained, and its original, {original}, is not a version of this model. Start from a version that is not quantized."
                 );
@@ -140,8 +137,7 @@ public sealed class TrainingStarts(
         var onnx = version.Onnx;
         if (!isGraph && stored.Count == 0)
         {
-            var planned =
-                await PlanAgainAsync(version, cancellationToken)
+            var planned = await PlanAgainAsync(version, cancellationToken)
                 ?? throw new InvalidInputException(
                     $"The network architecture of {id} cannot be reconstructed, because the model's training dataset {version.Lineage.Dataset} no longer exists. Start from a later model version."
                 );

@@ -223,8 +223,7 @@ internal sealed partial class WorkRunner(
             var link = new WorkLink(item, start.Attempt, store, time);
             try
             {
-                var kind =
-                    kinds.FirstOrDefault(kind => kind.Name == start.Kind)
+                var kind = kinds.FirstOrDefault(kind => kind.Name == start.Kind)
                     ?? throw new InvalidInputException(
                         $"This silo does not support tasks of kind '{start.Kind}'."
                     );

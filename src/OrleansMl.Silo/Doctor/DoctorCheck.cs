@@ -67,9 +67,8 @@ internal sealed record DoctorCheck(string Name, bool Passed, string Detail)
             return new DoctorCheck(name, true, e.Message) { IsWarning = true };
         }
         catch (Exception e)
-            when (Array.Exists(
-                    BusyTexts,
-                    text => e.Message.Contains(text, StringComparison.Ordinal)
+            when (Array.Exists(BusyTexts, text =>
+                    e.Message.Contains(text, StringComparison.Ordinal)
                 )
             )
         {

@@ -102,10 +102,8 @@ internal sealed class GpuWorkloads(TestTrainings trainings, string scratch, Time
                         .Services.GetRequiredService<IAcceleratorEngine>()
                         .Load(Encoder.OnnxPath, Encoder.Signature, options);
 
-            var measurement = Measurement.Take(
-                time,
-                DiagnosticGraph.Rows,
-                () => MemoryMarshal.Cast<byte, float>(session.Run(batch, [])[0].Data.Span).ToArray()
+            var measurement = Measurement.Take(time, DiagnosticGraph.Rows, () =>
+                MemoryMarshal.Cast<byte, float>(session.Run(batch, [])[0].Data.Span).ToArray()
             );
             return (measurement, (session as IAcceleratorSession)?.CpuNodes);
         }

@@ -73,9 +73,8 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
             configuration
                 .Silo.ServingBudgets()
                 .Select(gpu =>
-                    Check(
-                        $"serving {gpu.Device}",
-                        _ => Task.FromResult(OnnxDiagnostics.CheckDevice(gpu.Device))
+                    Check($"serving {gpu.Device}", _ =>
+                        Task.FromResult(OnnxDiagnostics.CheckDevice(gpu.Device))
                     )
                 )
         );

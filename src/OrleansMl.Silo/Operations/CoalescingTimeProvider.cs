@@ -39,9 +39,8 @@ internal sealed class CoalescingTimeProvider : TimeProvider
             while (true)
             {
                 var now = Now;
-                var next = _schedule.Fire(
-                    now,
-                    static timer => ThreadPool.UnsafeQueueUserWorkItem(timer, preferLocal: false)
+                var next = _schedule.Fire(now, static timer =>
+                    ThreadPool.UnsafeQueueUserWorkItem(timer, preferLocal: false)
                 );
 
                 // Rounded up, because waking early would cost a second wake-up.

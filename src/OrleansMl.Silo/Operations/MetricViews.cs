@@ -57,9 +57,8 @@ internal sealed class MetricViews(TelemetryOptions options)
     }
 
     private static bool HasManySeries(Instrument instrument) =>
-        Array.Exists(
-            WithManySeries,
-            prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal)
+        Array.Exists(WithManySeries, prefix =>
+            instrument.Name.StartsWith(prefix, StringComparison.Ordinal)
         );
 
     private static ExplicitBucketHistogramConfiguration Buckets(double[] bounds, int? series) =>

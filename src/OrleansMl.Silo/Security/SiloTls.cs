@@ -23,22 +23,19 @@ internal static partial class SiloTls
         if (string.IsNullOrEmpty(options.Certificate))
             return web;
         var notice = new Notice();
-        var source = Named(
-            $"{Http}:{nameof(options.Certificate)}",
-            () =>
-                new CertificateSource(
-                    options.Certificate,
-                    options.Key,
-                    options.Password,
-                    TimeProvider.System,
-                    notice.Write
-                )
+        var source = Named($"{Http}:{nameof(options.Certificate)}", () =>
+            new CertificateSource(
+                options.Certificate,
+                options.Key,
+                options.Password,
+                TimeProvider.System,
+                notice.Write
+            )
         );
         CertificateExpiry.Watch("http", source);
         var clients = options.ClientAuthority is { Length: > 0 } authority
-            ? Named(
-                $"{Http}:{nameof(options.ClientAuthority)}",
-                () => new PeerCertificateCheck(authority, TimeProvider.System)
+            ? Named($"{Http}:{nameof(options.ClientAuthority)}", () =>
+                new PeerCertificateCheck(authority, TimeProvider.System)
             )
             : null;
         web.UseKestrelHttpsConfiguration();
@@ -83,21 +80,18 @@ internal static partial class SiloTls
         if (!options.IsConfigured())
             return;
         var notice = new Notice();
-        var source = Named(
-            $"{Cluster}:{nameof(options.Certificate)}",
-            () =>
-                new CertificateSource(
-                    options.Certificate!,
-                    options.Key,
-                    options.Password,
-                    TimeProvider.System,
-                    notice.Write
-                )
+        var source = Named($"{Cluster}:{nameof(options.Certificate)}", () =>
+            new CertificateSource(
+                options.Certificate!,
+                options.Key,
+                options.Password,
+                TimeProvider.System,
+                notice.Write
+            )
         );
         CertificateExpiry.Watch("cluster", source);
-        var check = Named(
-            $"{Cluster}:{nameof(options.Authority)}",
-            () => new PeerCertificateCheck(options.Authority!, TimeProvider.System)
+        var check = Named($"{Cluster}:{nameof(options.Authority)}", () =>
+            new PeerCertificateCheck(options.Authority!, TimeProvider.System)
         );
         silo.Configure<SiloConnectionOptions>(connections =>
         {

@@ -151,14 +151,8 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         }
         var (offset, length) = ArtifactReadStream.Cut(range, file.Length);
         file.Position = offset;
-        return new ArtifactReadStream(
-            file,
-            id,
-            $"'{path}'",
-            length,
-            range is null,
-            owned,
-            () => _leases.Suspect(id)
+        return new ArtifactReadStream(file, id, $"'{path}'", length, range is null, owned, () =>
+            _leases.Suspect(id)
         );
     }
 

@@ -74,23 +74,22 @@ internal sealed partial class PeerArtifactStore(
             return new ArtifactReadStream(Stream.Null, id, "another silo", 0, whole: false);
         // Buffer the entire range, so that the read can fail over to the next silo.
         return await QueryPeersAsync(
-                id,
-                HttpMethod.Get,
-                new RangeHeaderValue(offset, offset + length - 1),
-                async (peer, response, token) =>
-                {
-                    var copy = new MemoryStream(checked((int)length));
-                    await CopyAsync(response, copy, token);
-                    if (copy.Length != length)
-                        throw new HttpRequestException(
-                            Invariant($"requested {length} bytes, got {copy.Length}")
-                        );
-                    copy.Position = 0;
-                    return (Stream)
-                        new ArtifactReadStream(copy, id, $"{peer}", length, whole: false);
-                },
-                cancellationToken
-            ) ?? throw NotFound(id);
+            id,
+            HttpMethod.Get,
+            new RangeHeaderValue(offset, offset + length - 1),
+            async (peer, response, token) =>
+            {
+                var copy = new MemoryStream(checked((int)length));
+                await CopyAsync(response, copy, token);
+                if (copy.Length != length)
+                    throw new HttpRequestException(
+                        Invariant($"requested {length} bytes, got {copy.Length}")
+                    );
+                copy.Position = 0;
+                return (Stream)new ArtifactReadStream(copy, id, $"{peer}", length, whole: false);
+            },
+            cancellationToken
+        ) ?? throw NotFound(id);
     }
 
     public IAsyncEnumerable<ArtifactInfo> ListAsync(CancellationToken cancellationToken) =>

@@ -42,8 +42,7 @@ internal sealed class PostgreSqlArtifactStore(Database database, TimeProvider ti
         CancellationToken cancellationToken
     )
     {
-        var row =
-            await FindRowAsync(id, cancellationToken)
+        var row = await FindRowAsync(id, cancellationToken)
             ?? throw new ArtifactNotFoundException(
                 $"Artifact {id} is not in the database {database.Location}."
             );

@@ -45,8 +45,7 @@ internal sealed class SqlArtifactReferences(Database database, PendingArtifacts 
         CancellationToken cancellationToken
     )
     {
-        var (prefix, version) =
-            ArtifactReference.ParseDatasetVersion(owner)
+        var (prefix, version) = ArtifactReference.ParseDatasetVersion(owner)
             ?? throw new ArgumentException(
                 $"Expected a dataset version, got '{owner}'.",
                 nameof(owner)

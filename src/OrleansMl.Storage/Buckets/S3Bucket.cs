@@ -28,9 +28,8 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
         ListObjectsV2Response page;
         do
         {
-            page = await CallAsync(
-                $"list '{prefix}'",
-                () => client.ListObjectsV2Async(request, cancellationToken)
+            page = await CallAsync($"list '{prefix}'", () =>
+                client.ListObjectsV2Async(request, cancellationToken)
             );
             foreach (var listed in page.S3Objects ?? [])
                 yield return new BucketObject(
@@ -46,24 +45,20 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
         BucketObject listed,
         Stream target,
         CancellationToken cancellationToken
-    ) =>
-        CallAsync(
-            $"read '{listed.Key}'",
-            async () =>
+    ) => CallAsync($"read '{listed.Key}'", async () =>
+        {
+            var request = new GetObjectRequest
             {
-                var request = new GetObjectRequest
-                {
-                    BucketName = _bucket,
-                    Key = _root + listed.Key,
-                    EtagToMatch = listed.ETag,
-                    // Without a range, the SDK compares the content's MD5 with the ETag, which many servers compute differently.
-                    ByteRange = listed.Bytes > 0 ? new ByteRange("bytes=0-") : null,
-                };
-                using var response = await client.GetObjectAsync(request, cancellationToken);
-                await response.ResponseStream.CopyToAsync(target, cancellationToken);
-                return true;
-            }
-        );
+                BucketName = _bucket,
+                Key = _root + listed.Key,
+                EtagToMatch = listed.ETag,
+                // Without a range, the SDK compares the content's MD5 with the ETag, which many servers compute differently.
+                ByteRange = listed.Bytes > 0 ? new ByteRange("bytes=0-") : null,
+            };
+            using var response = await client.GetObjectAsync(request, cancellationToken);
+            await response.ResponseStream.CopyToAsync(target, cancellationToken);
+            return true;
+        });
 
     public async Task UploadAsync(
         string key,
@@ -72,9 +67,8 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
     )
     {
         var action = $"write '{key}'";
-        var started = await CallAsync(
-            action,
-            () => client.InitiateMultipartUploadAsync(_bucket, _root + key, cancellationToken)
+        var started = await CallAsync(action, () =>
+            client.InitiateMultipartUploadAsync(_bucket, _root + key, cancellationToken)
         );
         var upload = new CompleteMultipartUploadRequest
         {
@@ -89,9 +83,8 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
                 upload.PartETags.Add(
                     await CallAsync(action, () => SendPartAsync(upload, part, cancellationToken))
                 );
-            await CallAsync(
-                action,
-                () => client.CompleteMultipartUploadAsync(upload, cancellationToken)
+            await CallAsync(action, () =>
+                client.CompleteMultipartUploadAsync(upload, cancellationToken)
             );
         }
         catch

@@ -19,14 +19,13 @@ internal sealed partial class SqlConsumerGroups
             async (connection, token) =>
             {
                 // Lock the group, so that each member sees the assignments of the previous one. A paused learner keeps its owners, which serve its keys.
-                var paused =
-                    await connection.ScalarAsync(
-                        database.LockRow(
-                            "SELECT paused AND learner IS NULL FROM oml_event_group WHERE topic = @topic AND grp = @grp"
-                        ),
-                        token,
-                        GroupRows.Key(group)
-                    ) ?? throw NotFound(group);
+                var paused = await connection.ScalarAsync(
+                    database.LockRow(
+                        "SELECT paused AND learner IS NULL FROM oml_event_group WHERE topic = @topic AND grp = @grp"
+                    ),
+                    token,
+                    GroupRows.Key(group)
+                ) ?? throw NotFound(group);
                 var now = time.GetUtcNow();
                 await connection.RunAsync(
                     "INSERT INTO oml_event_member (topic, grp, member, expires_ticks) VALUES (@topic, @grp, @member, @expires) ON CONFLICT (topic, grp, member) DO UPDATE SET expires_ticks = excluded.expires_ticks",

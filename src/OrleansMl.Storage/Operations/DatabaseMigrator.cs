@@ -28,8 +28,8 @@ internal sealed partial class DatabaseMigrator(
 
     private static readonly TimeSpan DefaultHeartbeatTimeout = TimeSpan.FromSeconds(15);
 
-    private readonly IReadOnlyList<SqlMigration> _migrations =
-        migrations ?? SqlResources.Migrations(database.SqlFolder);
+    private readonly IReadOnlyList<SqlMigration> _migrations = migrations
+        ?? SqlResources.Migrations(database.SqlFolder);
 
     // Cached, because a finished upgrade is permanent.
     private volatile bool _isFinished;

@@ -44,19 +44,15 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
         long maxSize,
         Func<DbConnection, TKey, IReadOnlyList<TItem>, CancellationToken, Task<TResult[]>> write
     )
-        : this(
-            database,
-            time,
-            maxSize,
-            (key, getItems, cancellationToken) =>
-                database.TransactAsync(
-                    what,
-                    async (connection, token) =>
-                        getItems() is { Count: > 0 } items
-                            ? await write(connection, key, items, token)
-                            : [],
-                    cancellationToken
-                )
+        : this(database, time, maxSize, (key, getItems, cancellationToken) =>
+            database.TransactAsync(
+                what,
+                async (connection, token) =>
+                    getItems() is { Count: > 0 } items
+                        ? await write(connection, key, items, token)
+                        : [],
+                cancellationToken
+            )
         ) { }
 
     /// <summary>

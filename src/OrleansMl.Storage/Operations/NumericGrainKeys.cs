@@ -18,8 +18,8 @@ internal sealed class NumericGrainKeys(IGrainStorage provider, Database database
             return grainId;
 
         var kind = KindOf(stateName);
-        var owners =
-            await FindOwnersAsync(kind, number) ?? await AssignAsync(kind, number, grainId);
+        var owners = await FindOwnersAsync(kind, number)
+            ?? await AssignAsync(kind, number, grainId);
         return Locate(grainId, owners);
     }
 

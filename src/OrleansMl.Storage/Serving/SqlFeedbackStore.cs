@@ -157,9 +157,8 @@ internal sealed class SqlFeedbackStore(Database database, TimeProvider time) : I
         {
             var key = KeyOf(model, arm.Key.Experiment, arm.Key.Version);
             var tally = await LockCountersAsync(connection, key, cancellationToken);
-            var summary = arm.Aggregate(
-                SampleSummary.Of(tally),
-                (sum, each) => sum.Replace(each.Stored.Value, each.Value)
+            var summary = arm.Aggregate(SampleSummary.Of(tally), (sum, each) =>
+                sum.Replace(each.Stored.Value, each.Value)
             );
             var squares =
                 tally.SumOfSquares
@@ -208,9 +207,8 @@ internal sealed class SqlFeedbackStore(Database database, TimeProvider time) : I
                 ("value", Array.ConvertAll(outcomes, outcome => outcome.Value)),
                 (
                     "predicted_at",
-                    Array.ConvertAll(
-                        outcomes,
-                        outcome => outcome.PredictedAt.ToUnixTimeMilliseconds()
+                    Array.ConvertAll(outcomes, outcome =>
+                        outcome.PredictedAt.ToUnixTimeMilliseconds()
                     )
                 ),
                 (
@@ -257,8 +255,7 @@ internal sealed class SqlFeedbackStore(Database database, TimeProvider time) : I
 
         var stored = await LockCountersAsync(connection, key, cancellationToken);
         var values = outcomes.ConvertAll(outcome => outcome.Value);
-        var merged =
-            await RecountAsync(connection, key, stored, values.Count, cancellationToken)
+        var merged = await RecountAsync(connection, key, stored, values.Count, cancellationToken)
             ?? SampleSummary.Of(stored).Merge(SampleSummary.Of(values));
         await WriteCountersAsync(
             connection,

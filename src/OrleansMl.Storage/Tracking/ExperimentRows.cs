@@ -92,8 +92,8 @@ internal sealed class ExperimentRows(Database database, TimeProvider time)
             Id = row.GetInt64(0),
             Project = row.GetString(1),
             Name = row.GetString(2),
-            ArtifactLocation =
-                RunReader.TextOrNull(row, 3) ?? Invariant($"mlflow-artifacts:/{row.GetInt64(0)}"),
+            ArtifactLocation = RunReader.TextOrNull(row, 3)
+                ?? Invariant($"mlflow-artifacts:/{row.GetInt64(0)}"),
             IsDefault = row.GetInt64(4) == 1,
             Tags = DatabaseText.Parse<Dictionary<string, string>>(row.GetString(5)),
             CreationTime = row.GetInt64(6),

@@ -296,9 +296,8 @@ internal sealed class SqlEvaluationDatasetStore(Database database, TimeProvider 
             var record = stored.TryGetValue(sent.Key, out var json)
                 ? JsonNode.Parse(json)!.AsObject()
                 : null;
-            var document = sent.Aggregate(
-                        record,
-                        (merged, next) => EvaluationRecords.Merge(merged, next, id, now)
+            var document = sent.Aggregate(record, (merged, next) =>
+                        EvaluationRecords.Merge(merged, next, id, now)
                     )!
                 .ToJsonString();
             if (document.Length > MaxRecordBytes)

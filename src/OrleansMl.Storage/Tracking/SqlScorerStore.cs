@@ -31,14 +31,13 @@ internal sealed class SqlScorerStore(Database database, TimeProvider time)
             {
                 // The lock on the experiment gives concurrent registrations different numbers.
                 (string, object?) experiment = ("experiment", experimentId);
-                _ =
-                    await connection.ScalarAsync(
-                        database.LockRow(
-                            "SELECT id FROM oml_experiment WHERE id = @experiment AND deleted_at IS NULL"
-                        ),
-                        token,
-                        experiment
-                    ) ?? throw TrackingErrors.ExperimentDeleted(experimentId);
+                _ = await connection.ScalarAsync(
+                    database.LockRow(
+                        "SELECT id FROM oml_experiment WHERE id = @experiment AND deleted_at IS NULL"
+                    ),
+                    token,
+                    experiment
+                ) ?? throw TrackingErrors.ExperimentDeleted(experimentId);
                 if (
                     (long)
                         (

@@ -90,19 +90,19 @@ internal sealed partial class SqlTrackingStore
                 ? Experiment.DefaultName
                 : $"{project}.{Experiment.DefaultName}";
         return await database.ExecuteAsync(
-                "create a default experiment",
-                (connection, token) =>
-                    _experiments.InsertAsync(
-                        connection,
-                        project,
-                        name,
-                        null,
-                        "{}",
-                        isDefault: true,
-                        token
-                    ),
-                cancellationToken
-            )
+            "create a default experiment",
+            (connection, token) =>
+                _experiments.InsertAsync(
+                    connection,
+                    project,
+                    name,
+                    null,
+                    "{}",
+                    isDefault: true,
+                    token
+                ),
+            cancellationToken
+        )
             ?? await FindAsync()
             ?? throw new ConflictException(
                 $"The default experiment of project '{project}' cannot be created, because the name '{name}' is taken. Rename the experiment that has this name."

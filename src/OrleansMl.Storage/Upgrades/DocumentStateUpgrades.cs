@@ -163,11 +163,8 @@ internal static class DocumentStateUpgrades
         string member,
         Func<JsonObject, bool> change
     ) =>
-        Rewrite(
-            owner,
-            member,
-            text =>
-                JsonNode.Parse(text) is JsonObject json && change(json) ? json.ToJsonString() : text
+        Rewrite(owner, member, text =>
+            JsonNode.Parse(text) is JsonObject json && change(json) ? json.ToJsonString() : text
         )
             is not null;
 

@@ -21,23 +21,46 @@ public static class MessageUpgrades
         message switch
         {
             WorkSpec spec => () => Upgrade(spec),
-            WorkSnapshot { Phase: not WorkPhase.Succeeded } task => () => task with { Spec = Upgrade(task.Spec) },
+            WorkSnapshot { Phase: not WorkPhase.Succeeded } task => () =>
+                task with
+                {
+                    Spec = Upgrade(task.Spec),
+                },
             WorkStart start => () => Upgrade(start),
             TrainingRunSpec spec => () => Upgrade(spec),
             TrainingRunSnapshot run => () => run with { Spec = Upgrade(run.Spec) },
             AttemptAssignment attempt => () => attempt with { Spec = Upgrade(attempt.Spec) },
             ModelRegistration version => () => version with { Lineage = Upgrade(version.Lineage) },
-            ModelVersionSnapshot version => () => version with { Lineage = Upgrade(version.Lineage) },
+            ModelVersionSnapshot version => () =>
+                version with
+                {
+                    Lineage = Upgrade(version.Lineage),
+                },
             FederatedSpec spec => () => Upgrade(spec),
             FederatedJobSnapshot job => () => job with { Spec = Upgrade(job.Spec) },
-            FeatureViewSnapshot view => () => view with { Document = DocumentUpgrade.OfFeatureView(view.Document) },
-            FlowSnapshot flow => () => flow with { Document = DocumentUpgrade.OfFlowKeys(flow.Document) },
-            DatasetSnapshot { Expectations: { } text } dataset => () => dataset with { Expectations = DocumentUpgrade.OfExpectations(text) },
+            FeatureViewSnapshot view => () =>
+                view with
+                {
+                    Document = DocumentUpgrade.OfFeatureView(view.Document),
+                },
+            FlowSnapshot flow => () =>
+                flow with
+                {
+                    Document = DocumentUpgrade.OfFlowKeys(flow.Document),
+                },
+            DatasetSnapshot { Expectations: { } text } dataset => () =>
+                dataset with
+                {
+                    Expectations = DocumentUpgrade.OfExpectations(text),
+                },
             _ => null,
         };
 
     private static WorkSpec Upgrade(WorkSpec spec) =>
-        spec with { Document = UpgradeTask(spec.Kind, spec.Document, checkpoint: null).Document };
+        spec with
+        {
+            Document = UpgradeTask(spec.Kind, spec.Document, checkpoint: null).Document,
+        };
 
     private static WorkStart Upgrade(WorkStart start)
     {
@@ -45,7 +68,11 @@ public static class MessageUpgrades
         return start with { Document = document, Checkpoint = checkpoint };
     }
 
-    private static (string Document, string? Checkpoint) UpgradeTask(string kind, string document, string? checkpoint)
+    private static (string Document, string? Checkpoint) UpgradeTask(
+        string kind,
+        string document,
+        string? checkpoint
+    )
     {
         var spec = new JsonObject { ["kind"] = kind, ["document"] = document };
         var task = new JsonObject { ["spec"] = spec, ["checkpoint"] = checkpoint };
@@ -65,7 +92,10 @@ public static class MessageUpgrades
     }
 
     private static ModelLineage Upgrade(ModelLineage lineage) =>
-        lineage with { Config = UpgradeTraining(lineage.Config) };
+        lineage with
+        {
+            Config = UpgradeTraining(lineage.Config),
+        };
 
     private static FederatedSpec Upgrade(FederatedSpec spec) =>
         spec with

@@ -10,8 +10,7 @@ public sealed record EncodedTensor(string Name, SafetensorsType Type, IReadOnlyL
 {
     /// <summary>The size in bytes.</summary>
     public long Bytes =>
-        Shape.Aggregate(
-            (long)SafetensorsTensor.SizeOf(Type),
-            static (bytes, size) => checked(bytes * size)
+        Shape.Aggregate((long)SafetensorsTensor.SizeOf(Type), static (bytes, size) =>
+            checked(bytes * size)
         );
 }

@@ -68,21 +68,17 @@ public sealed partial class SecureServer
             .Where(place => HasMessage(SecureStep.Shares, _roster.Devices[place]))
             .ToArray();
         const int width = SealedShares.NonceBytes + SealedShares.Bytes;
-        var rows = Join(
-            places,
-            width,
-            place =>
-            {
-                var packet = _messages[(int)SecureStep.Shares][_roster.Devices[place]].Packet!;
-                var shares = packet.Rows("shares", _roster.Limits.Degree, SealedShares.Bytes);
-                var begin = _roster.Holder(own, place) * SealedShares.Bytes;
-                return (byte[])
-                    [
-                        .. packet.Rows("nonce", 1, SealedShares.NonceBytes).Span,
-                        .. shares.Span.Slice(begin, SealedShares.Bytes),
-                    ];
-            }
-        );
+        var rows = Join(places, width, place =>
+        {
+            var packet = _messages[(int)SecureStep.Shares][_roster.Devices[place]].Packet!;
+            var shares = packet.Rows("shares", _roster.Limits.Degree, SealedShares.Bytes);
+            var begin = _roster.Holder(own, place) * SealedShares.Bytes;
+            return (byte[])
+                [
+                    .. packet.Rows("nonce", 1, SealedShares.NonceBytes).Span,
+                    .. shares.Span.Slice(begin, SealedShares.Bytes),
+                ];
+        });
         return SecurePacket.Write(
             SecurePacket.Numbers("devices", [.. places.Select(place => _roster.Devices[place])]),
             SecurePacket.Rows("shares", width, rows)
@@ -116,10 +112,8 @@ public sealed partial class SecureServer
         SecurePacket.Rows(
             "proofs",
             _group.ProofBytes,
-            Join(
-                devices,
-                _group.ProofBytes,
-                device => _messages[(int)step][device].Packet!.Rows("proof", 1, _group.ProofBytes)
+            Join(devices, _group.ProofBytes, device =>
+                _messages[(int)step][device].Packet!.Rows("proof", 1, _group.ProofBytes)
             )
         );
 

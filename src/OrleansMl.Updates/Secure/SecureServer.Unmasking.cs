@@ -31,14 +31,8 @@ public sealed partial class SecureServer
             {
                 survivors.Add(device);
                 var commitment = _roster.Commitment(place);
-                var self = Recover(
-                    device,
-                    held,
-                    secret =>
-                        SecureSecrets
-                            .Commit(secret, _context)
-                            .AsSpan()
-                            .SequenceEqual(commitment.Span)
+                var self = Recover(device, held, secret =>
+                    SecureSecrets.Commit(secret, _context).AsSpan().SequenceEqual(commitment.Span)
                 );
                 masks.Add(new(SecureSecrets.SelfMask(self, _context), Subtract: true));
             }
@@ -55,16 +49,12 @@ public sealed partial class SecureServer
         IAgreementKey? key = null;
         try
         {
-            Recover(
-                device,
-                held,
-                secret =>
-                {
-                    key?.Dispose();
-                    key = _agreement.Open(secret);
-                    return key.PublicKey.Span.SequenceEqual(advertised.Span);
-                }
-            );
+            Recover(device, held, secret =>
+            {
+                key?.Dispose();
+                key = _agreement.Open(secret);
+                return key.PublicKey.Span.SequenceEqual(advertised.Span);
+            });
             foreach (var place in _roster.Neighbours(gone))
             {
                 var neighbour = _roster.Devices[place];

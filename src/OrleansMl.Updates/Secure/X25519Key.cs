@@ -24,8 +24,7 @@ internal sealed class X25519Key(Key key) : IAgreementKey
             throw new InvalidDataException(
                 $"A public key has {publicKey.Length} bytes, expected 32."
             );
-        using var secret =
-            KeyAgreementAlgorithm.X25519.Agree(key, other!, Exportable)
+        using var secret = KeyAgreementAlgorithm.X25519.Agree(key, other!, Exportable)
             ?? throw new InvalidDataException(
                 "A public key is unsafe because it is an elliptic-curve point of low order. A shared secret derived from this key would be predictable."
             );

@@ -16,8 +16,7 @@ internal sealed class CausalLmEncoder(
 {
     public override EncodedTokens Encode(IReadOnlyList<string?> values)
     {
-        var completion =
-            values[^1]
+        var completion = values[^1]
             ?? throw new InvalidInputException(
                 $"expected a text in '{encoding.Columns[^1]}', got a missing value."
             );

@@ -71,8 +71,7 @@ internal sealed class SpanEncoder(TokenEncoding encoding, TextTokenizer tokenize
 
     private List<TextSpan> ReadSpans(string? value, Rune[] text)
     {
-        var parsed =
-            SpanText.Parse(value)
+        var parsed = SpanText.Parse(value)
             ?? throw new InvalidInputException(
                 $"expected a list of spans with start, end and label in '{encoding.Columns[1]}', or [] for a text without any; got {(value is null ? "a missing value" : Quote(value))}."
             );

@@ -90,9 +90,8 @@ internal static class Normalizers
             text = [.. result];
             if (stripAccents)
             {
-                text = Array.FindAll(
-                    UnicodeTables.Decompose(text, compatibility: false),
-                    point => !UnicodeTables.NonspacingMark[point.Value]
+                text = Array.FindAll(UnicodeTables.Decompose(text, compatibility: false), point =>
+                    !UnicodeTables.NonspacingMark[point.Value]
                 );
             }
 

@@ -17,9 +17,8 @@ internal static class PreTokenizers
 
     private static Splitter Chain(params Splitter[] steps) =>
         text =>
-            steps.Aggregate(
-                (IEnumerable<CodePoint[]>)[text],
-                (words, step) => words.SelectMany(step.Invoke)
+            steps.Aggregate((IEnumerable<CodePoint[]>)[text], (words, step) =>
+                words.SelectMany(step.Invoke)
             );
 
     private static Splitter ParseStep(JsonElement step) =>
@@ -111,9 +110,8 @@ internal static class PreTokenizers
             : Chain();
         return text =>
         {
-            text = Array.ConvertAll(
-                text,
-                point => point.Value == ' ' ? point with { Value = space } : point
+            text = Array.ConvertAll(text, point =>
+                point.Value == ' ' ? point with { Value = space } : point
             );
             return split(
                 scheme == "always" || (scheme == "first" && text[0].Start == 0)

@@ -32,8 +32,7 @@ internal abstract class SubwordModel
     public static SubwordModel Parse(JsonElement model)
     {
         // Files from early versions of the format have no type.
-        var type =
-            model.Optional("type")?.GetString()
+        var type = model.Optional("type")?.GetString()
             ?? (
                 model.Optional("merges") is not null ? "BPE"
                 : model.Optional("max_input_chars_per_word") is not null ? "WordPiece"
@@ -91,9 +90,8 @@ internal abstract class SubwordModel
             return false;
         }
 
-        var ids = Array.ConvertAll(
-            Encoding.UTF8.GetBytes(CodePoint.Join(text)),
-            value => Vocabulary.GetValueOrDefault($"<0x{value:X2}>", -1)
+        var ids = Array.ConvertAll(Encoding.UTF8.GetBytes(CodePoint.Join(text)), value =>
+            Vocabulary.GetValueOrDefault($"<0x{value:X2}>", -1)
         );
         if (ids.Contains(-1))
         {

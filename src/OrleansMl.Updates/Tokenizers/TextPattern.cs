@@ -35,14 +35,12 @@ internal sealed partial class TextPattern
 
         var repetitions = RepeatedGroup()
             .Matches(pattern)
-            .Aggregate(
-                1.0,
-                (product, match) =>
-                    product
-                    * Math.Max(
-                        1,
-                        double.Parse(match.Groups["count"].ValueSpan, CultureInfo.InvariantCulture)
-                    )
+            .Aggregate(1.0, (product, match) =>
+                product
+                * Math.Max(
+                    1,
+                    double.Parse(match.Groups["count"].ValueSpan, CultureInfo.InvariantCulture)
+                )
             );
         if (repetitions > MaxRepetitions)
         {
@@ -68,12 +66,10 @@ internal sealed partial class TextPattern
     public List<(int Start, int End)> Matches(CodePoint[] text)
     {
         TokenizerDeadline.Check();
-        var characters = Array.ConvertAll(
-            text,
-            point =>
-                point.Rune.IsBmp
-                    ? (char)point.Value
-                    : Substitutes[(int)Rune.GetUnicodeCategory(point.Rune)]
+        var characters = Array.ConvertAll(text, point =>
+            point.Rune.IsBmp
+                ? (char)point.Value
+                : Substitutes[(int)Rune.GetUnicodeCategory(point.Rune)]
         );
         var matches = new List<(int, int)>();
         foreach (var match in _regex.EnumerateMatches(characters))

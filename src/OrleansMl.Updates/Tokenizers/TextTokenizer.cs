@@ -62,8 +62,7 @@ public sealed class TextTokenizer
             _normalize
         );
         added.ForEach(token => _added[token.Text("content")] = token.Required("id").GetInt32());
-        PadId =
-            file.Optional("padding")?.Optional("pad_id")?.GetInt32()
+        PadId = file.Optional("padding")?.Optional("pad_id")?.GetInt32()
             ?? IdOf("<pad>")
             ?? IdOf("[PAD]")
             ?? 0;

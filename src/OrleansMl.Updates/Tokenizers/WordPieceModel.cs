@@ -29,8 +29,8 @@ internal sealed class WordPieceModel : SubwordModel
         var options = new WordPieceOptions
         {
             UnknownToken = unknown,
-            ContinuingSubwordPrefix =
-                model.Optional("continuing_subword_prefix")?.GetString() ?? "##",
+            ContinuingSubwordPrefix = model.Optional("continuing_subword_prefix")?.GetString()
+                ?? "##",
             // The library counts UTF-16 units, so Append applies the limit in code points.
             MaxInputCharsPerWord = 2 * Math.Min(_maxLength, TextTokenizer.MaxCharacters),
         };

@@ -40,28 +40,24 @@ internal sealed class SimulationRunner : IDisposable
     /// <summary>Runs devices until the worker is stopped, or returns when the gateways do not respond.</summary>
     /// <exception cref="InvalidInputException">The examples do not fit the model, or the cluster rejects the devices.</exception>
     public static SimulationOutcome Run(SimulationJob job, SiloLink silo) =>
-        GpuPackage.Use(
-            job,
-            FolderOf(job),
-            gpu =>
+        GpuPackage.Use(job, FolderOf(job), gpu =>
+        {
+            using var runner = new SimulationRunner(job, silo, gpu);
+            try
             {
-                using var runner = new SimulationRunner(job, silo, gpu);
-                try
-                {
-                    runner.Serve();
-                    throw new OperationCanceledException(silo.Observer.Stop);
-                }
-                catch (OrleansMlException error)
-                {
-                    return DeviceSession.IsTemporary(error)
-                        ? new SimulationOutcome(error.Message)
-                        : throw new InvalidInputException(
-                            $"The cluster rejected a simulated device: {error.Message}",
-                            error
-                        );
-                }
+                runner.Serve();
+                throw new OperationCanceledException(silo.Observer.Stop);
             }
-        );
+            catch (OrleansMlException error)
+            {
+                return DeviceSession.IsTemporary(error)
+                    ? new SimulationOutcome(error.Message)
+                    : throw new InvalidInputException(
+                        $"The cluster rejected a simulated device: {error.Message}",
+                        error
+                    );
+            }
+        });
 
     public void Dispose()
     {

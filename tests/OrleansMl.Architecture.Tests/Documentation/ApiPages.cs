@@ -60,12 +60,8 @@ internal sealed class ApiPages
         {
             page.Append($"\n## {TypeText.Name(type)}\n\n*{Kind(type)}.* {docs.Summary(type)}\n");
             if (type.IsEnum)
-                Table(
-                    page,
-                    "value",
-                    type.GetFields(Public).Where(f => f.IsLiteral),
-                    docs,
-                    f => $"{f.Name} = {Convert.ToInt64(f.GetRawConstantValue())}"
+                Table(page, "value", type.GetFields(Public).Where(f => f.IsLiteral), docs, f =>
+                    $"{f.Name} = {Convert.ToInt64(f.GetRawConstantValue())}"
                 );
             else
                 Members(page, type, docs);
@@ -75,12 +71,8 @@ internal sealed class ApiPages
 
     private static void Members(StringBuilder page, Type type, XmlDocs docs)
     {
-        Table(
-            page,
-            "constant",
-            type.GetFields(Public).Where(f => IsListed(f)),
-            docs,
-            f => $"{f.Name}: {TypeText.Of(f)}"
+        Table(page, "constant", type.GetFields(Public).Where(f => IsListed(f)), docs, f =>
+            $"{f.Name}: {TypeText.Of(f)}"
         );
         Table(
             page,

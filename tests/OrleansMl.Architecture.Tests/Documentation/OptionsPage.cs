@@ -57,9 +57,8 @@ internal static partial class OptionsPage
     /// <summary>Returns a key's meaning without a sentence that only repeats the column of defaults.</summary>
     private static string Describe(OptionKey key) =>
         DefaultSentence()
-            .Replace(
-                key.Meaning,
-                found => ValueOf(found) == key.Default.Trim('`') ? "" : found.Value
+            .Replace(key.Meaning, found =>
+                ValueOf(found) == key.Default.Trim('`') ? "" : found.Value
             );
 
     private static string ValueOf(Match sentence)

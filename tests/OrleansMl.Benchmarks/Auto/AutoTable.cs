@@ -40,9 +40,8 @@ internal sealed record AutoTable(string Name, string Stem, string Target, string
                 .Average();
 
         var mean = truths.Average(Number);
-        var errors = predictions.Zip(
-            truths,
-            (ours, truth) => Math.Pow((ours is null ? mean : Number(ours)) - Number(truth), 2)
+        var errors = predictions.Zip(truths, (ours, truth) =>
+            Math.Pow((ours is null ? mean : Number(ours)) - Number(truth), 2)
         );
         return 1 - (errors.Sum() / truths.Sum(truth => Math.Pow(Number(truth) - mean, 2)));
     }

@@ -63,11 +63,9 @@ internal sealed class JetStreamPeer(
         var started = TimeProvider.System.GetTimestamp();
 
         // JetStream has no batches, so their events are sent without waiting.
-        await load.RunAsync(
-            requests,
-            (caller, events) =>
-                callers[caller]
-                    .SendAsync(load.Name, [.. events.Select(e => $"{e.Data}")], cancellationToken)
+        await load.RunAsync(requests, (caller, events) =>
+            callers[caller]
+                .SendAsync(load.Name, [.. events.Select(e => $"{e.Data}")], cancellationToken)
         );
         callers.ForEach(caller => caller.Dispose());
 

@@ -107,9 +107,8 @@ internal sealed class LearningWorld : IDisposable
         var chosen = _strategy is FedBuff ? Finished() : Choose();
         Round++;
         var updates = new byte[chosen.Length][];
-        _workers.ForEach(
-            chosen.Length,
-            i => updates[i] = Train(chosen[i].Device, chosen[i].Version, stop)
+        _workers.ForEach(chosen.Length, i =>
+            updates[i] = Train(chosen[i].Device, chosen[i].Version, stop)
         );
         Trained += chosen.Sum(c => (long)_examples[c.Device].Count) * (_case.Work.Epochs ?? 1);
         Combine(updates, [.. chosen.Select(c => _bases.Count - 1 - c.Version)], stop);
@@ -229,26 +228,23 @@ internal sealed class LearningWorld : IDisposable
     {
         var plan = new DevicePlan { Revision = Round, Model = _model };
         var scores = new double[_data.Tests.Count];
-        _workers.ForEach(
-            scores.Length,
-            i =>
-            {
-                var round = RoundWeights
-                    .BeginAsync(
-                        new CheckInResponse { Job = "bench", Round = Round },
-                        plan,
-                        _bases[^1],
-                        _memories[0],
-                        device: 0,
-                        stop
-                    )
-                    .GetAwaiter()
-                    .GetResult();
-                scores[i] = new ManagedTraining(_data.Tests[(int)i])
-                    .Train(round.Task, stop)
-                    .Metrics["accuracy"];
-            }
-        );
+        _workers.ForEach(scores.Length, i =>
+        {
+            var round = RoundWeights
+                .BeginAsync(
+                    new CheckInResponse { Job = "bench", Round = Round },
+                    plan,
+                    _bases[^1],
+                    _memories[0],
+                    device: 0,
+                    stop
+                )
+                .GetAwaiter()
+                .GetResult();
+            scores[i] = new ManagedTraining(_data.Tests[(int)i]).Train(round.Task, stop).Metrics[
+                "accuracy"
+            ];
+        });
         return scores.Average();
     }
 

@@ -58,23 +58,19 @@ internal sealed record SecureMeasurement(
                     .ToArray()
             );
             var messages = new byte[left.Length][];
-            Parallel.For(
-                0,
-                left.Length,
-                i =>
+            Parallel.For(0, left.Length, i =>
+            {
+                var (device, client) = (left[i], members[left[i]]);
+                var message = step switch
                 {
-                    var (device, client) = (left[i], members[left[i]]);
-                    var message = step switch
-                    {
-                        SecureStep.Keys => client.Keys(),
-                        SecureStep.Shares => client.Shares(answers[i]),
-                        SecureStep.Unmask => client.Unmask(answers[i]),
-                        _ => Update(device, client, answers[i]),
-                    };
-                    sent[device] += message.Length;
-                    messages[i] = step is SecureStep.Update ? [] : message;
-                }
-            );
+                    SecureStep.Keys => client.Keys(),
+                    SecureStep.Shares => client.Shares(answers[i]),
+                    SecureStep.Unmask => client.Unmask(answers[i]),
+                    _ => Update(device, client, answers[i]),
+                };
+                sent[device] += message.Length;
+                messages[i] = step is SecureStep.Update ? [] : message;
+            });
             server.Time(() =>
             {
                 for (var i = 0; i < left.Length; i++)

@@ -18,12 +18,10 @@ internal sealed record VoteSet(string Name, short[] Truth, short[][] Votes)
         var rows = File.ReadLines(path)
             .Skip(1)
             .Select(line =>
-                Array.ConvertAll(
-                    line.Split(','),
-                    cell =>
-                        cell == ""
-                            ? VoteMatrix.Abstain
-                            : short.Parse(cell, CultureInfo.InvariantCulture)
+                Array.ConvertAll(line.Split(','), cell =>
+                    cell == ""
+                        ? VoteMatrix.Abstain
+                        : short.Parse(cell, CultureInfo.InvariantCulture)
                 )
             )
             .ToArray();
@@ -61,16 +59,13 @@ internal sealed record VoteSet(string Name, short[] Truth, short[][] Votes)
                 0.1 + (0.4 * random.NextDouble()),
                 0.6 + (0.35 * random.NextDouble())
             );
-            return Array.ConvertAll(
-                truth,
-                label =>
-                {
-                    var vote = (short)(random.NextDouble() < accuracy ? label : 1 - label);
-                    var abstains =
-                        random.NextDouble() > coverage || (oneClassEach && vote != function % 2);
-                    return abstains ? VoteMatrix.Abstain : vote;
-                }
-            );
+            return Array.ConvertAll(truth, label =>
+            {
+                var vote = (short)(random.NextDouble() < accuracy ? label : 1 - label);
+                var abstains =
+                    random.NextDouble() > coverage || (oneClassEach && vote != function % 2);
+                return abstains ? VoteMatrix.Abstain : vote;
+            });
         }
     }
 

@@ -35,11 +35,8 @@ internal sealed class TrivialTasks(OrleansMlClient client)
         };
 
         var began = Stopwatch.GetTimestamp();
-        await Parallel.ForAsync(
-            0,
-            count,
-            parallel,
-            async (i, token) => ids[i] = await SubmitAsync(token)
+        await Parallel.ForAsync(0, count, parallel, async (i, token) =>
+            ids[i] = await SubmitAsync(token)
         );
         await Parallel.ForEachAsync(ids, parallel, RequireResultAsync);
         return Stopwatch.GetElapsedTime(began);

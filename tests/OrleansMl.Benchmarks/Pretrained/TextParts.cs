@@ -33,8 +33,7 @@ internal static class TextParts
         )!;
         try
         {
-            var port =
-                await server.StandardOutput.ReadLineAsync(cancellationToken)
+            var port = await server.StandardOutput.ReadLineAsync(cancellationToken)
                 ?? throw new InvalidOperationException("The Python server did not start.");
             return await CompareAsync(
                 options,
@@ -179,27 +178,22 @@ internal static class TextParts
             CancellationToken = cancellationToken,
         };
         var began = Stopwatch.GetTimestamp();
-        await Parallel.ForAsync(
-            0,
-            texts.Length,
-            callers,
-            async (i, stop) =>
-            {
-                using var body = new StringContent(
-                    JsonSerializer.Serialize(new { model = "encoder", input = texts[i] }),
-                    Encoding.UTF8,
-                    "application/json"
-                );
-                using var response = await http.PostAsync(
-                    new Uri(server, "/v1/embeddings"),
-                    body,
-                    stop
-                );
-                responses[i] = await response
-                    .EnsureSuccessStatusCode()
-                    .Content.ReadAsByteArrayAsync(stop);
-            }
-        );
+        await Parallel.ForAsync(0, texts.Length, callers, async (i, stop) =>
+        {
+            using var body = new StringContent(
+                JsonSerializer.Serialize(new { model = "encoder", input = texts[i] }),
+                Encoding.UTF8,
+                "application/json"
+            );
+            using var response = await http.PostAsync(
+                new Uri(server, "/v1/embeddings"),
+                body,
+                stop
+            );
+            responses[i] = await response
+                .EnsureSuccessStatusCode()
+                .Content.ReadAsByteArrayAsync(stop);
+        });
         rates.Add(texts.Length / Stopwatch.GetElapsedTime(began).TotalSeconds);
         return
         [

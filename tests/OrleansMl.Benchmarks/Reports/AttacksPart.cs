@@ -195,15 +195,12 @@ internal static class AttacksPart
 
         // The peer warms up in the same way.
         attack.Run(table.First(Math.Min(rows, 256)), targets, Strengths[0], steps: 2);
-        return Array.ConvertAll(
-            cases,
-            c =>
-            {
-                var before = Environment.CpuUsage.TotalTime;
-                var accuracy = 1 - attack.Run(table, targets, c.Epsilon, c.Steps).Average();
-                return (accuracy, (Environment.CpuUsage.TotalTime - before).TotalSeconds);
-            }
-        );
+        return Array.ConvertAll(cases, c =>
+        {
+            var before = Environment.CpuUsage.TotalTime;
+            var accuracy = 1 - attack.Run(table, targets, c.Epsilon, c.Steps).Average();
+            return (accuracy, (Environment.CpuUsage.TotalTime - before).TotalSeconds);
+        });
     }
 
     [DllImport("libc", EntryPoint = "mallopt")]

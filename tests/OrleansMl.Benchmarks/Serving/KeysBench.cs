@@ -154,10 +154,8 @@ internal sealed class KeysBench(
                 1e6
                     / requests
                     * await MeasureAsync(() =>
-                        PostAsync(
-                            $"models/{Model}/predict",
-                            requests,
-                            _ => $"{{\"instances\":[{KeyEvents.Instance}]}}"
+                        PostAsync($"models/{Model}/predict", requests, _ =>
+                            $"{{\"instances\":[{KeyEvents.Instance}]}}"
                         )
                     )
             );
@@ -266,10 +264,8 @@ internal sealed class KeysBench(
     }
 
     private Task PredictForKeysAsync(string topic, int requests, int keys) =>
-        PostAsync(
-            $"topics/{topic}/learners/keys/predict",
-            requests,
-            i => $"{{\"key\":\"{i * 7_919L % keys}\",\"instances\":[{KeyEvents.Instance}]}}"
+        PostAsync($"topics/{topic}/learners/keys/predict", requests, i =>
+            $"{{\"key\":\"{i * 7_919L % keys}\",\"instances\":[{KeyEvents.Instance}]}}"
         );
 
     private async Task PostAsync(string path, int requests, Func<int, string> body)

@@ -99,30 +99,19 @@ internal static class ServingBench
 
     private static List<ServingCase> Cases() =>
         [
-            new(
-                "one-row",
-                1,
-                OneRow,
-                LoadRequest.PeerBinary(Small, 1),
-                load =>
-                    [
-                        Row(
-                            "binary, 1 row: server CPU a request",
-                            "µs",
-                            load,
-                            f => f.Processor,
-                            1
-                        ) with
-                        {
-                            Goal = "none",
-                            Met = true,
-                        },
-                        Row("binary, 1 row, 1 caller: p50", "µs", load, f => f.Median, 1) with
-                        {
-                            Goal = "none",
-                            Met = true,
-                        },
-                    ]
+            new("one-row", 1, OneRow, LoadRequest.PeerBinary(Small, 1), load =>
+                [
+                    Row("binary, 1 row: server CPU a request", "µs", load, f => f.Processor, 1) with
+                    {
+                        Goal = "none",
+                        Met = true,
+                    },
+                    Row("binary, 1 row, 1 caller: p50", "µs", load, f => f.Median, 1) with
+                    {
+                        Goal = "none",
+                        Met = true,
+                    },
+                ]
             ),
             new(
                 "json",
@@ -163,12 +152,8 @@ internal static class ServingBench
                 LoadRequest.PeerBinary(Large, 1),
                 load => [Row("784-2048-1000, 32 callers", "1/s", load, f => f.PerSecond, 2.5, true)]
             ),
-            new(
-                "many",
-                64,
-                OneRow,
-                LoadRequest.PeerBinary(Small, 1),
-                load => [Row("784-128-10, 64 callers", "1/s", load, f => f.PerSecond, 1.3, true)]
+            new("many", 64, OneRow, LoadRequest.PeerBinary(Small, 1), load =>
+                [Row("784-128-10, 64 callers", "1/s", load, f => f.PerSecond, 1.3, true)]
             ),
         ];
 

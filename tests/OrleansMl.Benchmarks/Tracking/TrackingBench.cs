@@ -85,10 +85,8 @@ internal static class TrackingBench
                     $"The search '{name}' finds other runs than MLflow's."
                 );
 
-            var times = await MeasureAsync(
-                options,
-                [ours, peer, large],
-                load => load.TimeAsync("runs/search", search, brief)
+            var times = await MeasureAsync(options, [ours, peer, large], load =>
+                load.TimeAsync("runs/search", search, brief)
             );
             rows.Add(
                 BenchRow.Against(
@@ -115,10 +113,8 @@ internal static class TrackingBench
 
         foreach (var (points, clients) in new[] { (1, 1), (1, 8), (BatchSize, 1), (BatchSize, 4) })
         {
-            var rates = await MeasureAsync(
-                options,
-                [ours, peer],
-                load => load.LogAsync(points, clients, 3 * brief)
+            var rates = await MeasureAsync(options, [ours, peer], load =>
+                load.LogAsync(points, clients, 3 * brief)
             );
             rows.Add(
                 BenchRow.Against(
@@ -155,10 +151,8 @@ internal static class TrackingBench
                 TrackingLoad.Batch(longRun, i * BatchSize, BatchSize)
             );
 
-        var times = await MeasureAsync(
-            options,
-            [longRun, shortRun],
-            run => load.TimeAsync("runs/log-batch", TrackingLoad.Batch(run, 0, Repeated), duration)
+        var times = await MeasureAsync(options, [longRun, shortRun], run =>
+            load.TimeAsync("runs/log-batch", TrackingLoad.Batch(run, 0, Repeated), duration)
         );
         return BenchRow.Against(
             $"repeated batch: a run of {batches * BatchSize:N0} points against our run of {Repeated}",

@@ -82,10 +82,8 @@ internal sealed class ForecastSeries(IReadOnlyList<double[]> series, int horizon
             .Skip(1)
             .Select(line => TablesBench.Number(line.Split(',')[2]))
             .Chunk(horizon)
-            .Zip(
-                series,
-                (forecasts, values) =>
-                    Error(forecasts, values[^horizon..]) / Error(values[Season..^horizon], values)
+            .Zip(series, (forecasts, values) =>
+                Error(forecasts, values[^horizon..]) / Error(values[Season..^horizon], values)
             )
             .Average();
 

@@ -95,9 +95,8 @@ internal static class TreePredictionPart
                     .Chunk(size),
             ];
             var inputs = Array.ConvertAll(batches, rows => ToTensors(session.Signature, rows));
-            var features = Array.ConvertAll(
-                batches,
-                rows => rows.SelectMany(row => Encode(plan, row)).ToArray()
+            var features = Array.ConvertAll(batches, rows =>
+                rows.SelectMany(row => Encode(plan, row)).ToArray()
             );
             var scores = new double[size];
             for (var batch = 0; batch < batches.Length; batch++)

@@ -165,10 +165,8 @@ public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
         await Parallel.ForEachAsync(Kinds, options, async (kind, _) => await RunCellsAsync(kind));
 
         var receipt = await LifecycleConsumers.EraseAsync(_session);
-        await Parallel.ForEachAsync(
-            Kinds,
-            options,
-            async (kind, _) => await RunErasureCellsAsync(kind, receipt)
+        await Parallel.ForEachAsync(Kinds, options, async (kind, _) =>
+            await RunErasureCellsAsync(kind, receipt)
         );
 
         Assert.True(_failures.IsEmpty, string.Join("\n\n", _failures));
@@ -220,36 +218,28 @@ public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
             var consumer in Consumers.Where(consumer => !(consumer.NeedsRun && kind.IsImported))
         )
         {
-            await RunCellAsync(
-                kind,
-                consumer.Name,
-                async () =>
-                {
-                    var outcome = await consumer.Run(_session, kind);
-                    crossValidated ??= outcome.CrossValidated;
-                    AssertClose(
-                        "cross-validated metrics",
-                        crossValidated ?? [],
-                        outcome.CrossValidated
-                    );
-                    return outcome;
-                }
-            );
+            await RunCellAsync(kind, consumer.Name, async () =>
+            {
+                var outcome = await consumer.Run(_session, kind);
+                crossValidated ??= outcome.CrossValidated;
+                AssertClose(
+                    "cross-validated metrics",
+                    crossValidated ?? [],
+                    outcome.CrossValidated
+                );
+                return outcome;
+            });
         }
     }
 
     private async Task RunErasureCellsAsync(ModelKind kind, ErasureReceipt receipt)
     {
-        await RunCellAsync(
-            kind,
-            "evaluate after an erasure",
-            () => ScoringConsumers.EvaluateDatasetAsync(_session, kind)
+        await RunCellAsync(kind, "evaluate after an erasure", () =>
+            ScoringConsumers.EvaluateDatasetAsync(_session, kind)
         );
         if (!kind.IsImported)
-            await RunCellAsync(
-                kind,
-                "erasure --retrain",
-                () => LifecycleConsumers.ReplacementAsync(_session, kind, receipt)
+            await RunCellAsync(kind, "erasure --retrain", () =>
+                LifecycleConsumers.ReplacementAsync(_session, kind, receipt)
             );
     }
 
@@ -278,10 +268,8 @@ public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
             await ScoringConsumers.PredictRowsAsync(_session, kind, outcome.Version)
         ).Predictions!;
         // A model that predicts a constant would agree with everything.
-        Assert.All(
-            expected,
-            predictions =>
-                Assert.True(predictions.Distinct().Count() > 1, "The predictions do not vary.")
+        Assert.All(expected, predictions =>
+            Assert.True(predictions.Distinct().Count() > 1, "The predictions do not vary.")
         );
 
         AssertClose(
@@ -292,18 +280,15 @@ public sealed class CombinationTests(CasesSilo silo) : IClassFixture<CasesSilo>
         // Of several probabilities, monitoring follows the largest.
         AssertClose(
             "mean predictions",
-            kind.Targets.Zip(
-                expected,
-                (target, values) =>
-                    values.Average(p => target.HasTwoProbabilities ? Math.Max(p, 1 - p) : p)
+            kind.Targets.Zip(expected, (target, values) =>
+                values.Average(p => target.HasTwoProbabilities ? Math.Max(p, 1 - p) : p)
             ),
             outcome.Means
         );
         AssertClose(
             "metrics",
-            kind.Targets.Zip(
-                expected,
-                (target, values) => target.Score(values, rows.Select(row => TruthOf(target, row)))
+            kind.Targets.Zip(expected, (target, values) =>
+                target.Score(values, rows.Select(row => TruthOf(target, row)))
             ),
             outcome.Metrics
         );

@@ -266,10 +266,8 @@ internal static class ScoringConsumers
         {
             Metrics =
             [
-                .. kind.Targets.Zip(
-                    reports,
-                    (target, report) =>
-                        report.GetProperty("metrics").GetProperty(target.Metric).GetDouble()
+                .. kind.Targets.Zip(reports, (target, report) =>
+                    report.GetProperty("metrics").GetProperty(target.Metric).GetDouble()
                 ),
             ],
             Features = () => FeaturesOf(reports[0]),

@@ -25,9 +25,8 @@ internal sealed record Target(string Name, string Column, bool IsBinary, string 
     /// <summary>Computes <see cref="Metric"/> without any code of the product.</summary>
     public double Score(IEnumerable<double> predictions, IEnumerable<double> truths) =>
         predictions
-            .Zip(
-                truths,
-                (p, truth) => IsBinary ? -Math.Log(truth == 1 ? p : 1 - p) : Math.Abs(p - truth)
+            .Zip(truths, (p, truth) =>
+                IsBinary ? -Math.Log(truth == 1 ? p : 1 - p) : Math.Abs(p - truth)
             )
             .Average();
 }

@@ -62,9 +62,8 @@ internal static class TrainingConsumers
         }
 
         Assert.Equal(session.Tables.Appended.Count, EvaluationOf(version, "train").Examples);
-        Assert.Contains(
-            EvaluationOf(version, "test").Metrics.Keys,
-            metric => metric.EndsWith("forgetting", StringComparison.Ordinal)
+        Assert.Contains(EvaluationOf(version, "test").Metrics.Keys, metric =>
+            metric.EndsWith("forgetting", StringComparison.Ordinal)
         );
         return Tested(kind, version);
     }

@@ -34,9 +34,8 @@ public sealed class FileMetadataTests(CasesSilo silo)
         var first = (await LoadAsync("import", "meta-dur", "dur-ns.parquet")).Done();
         var second = (await LoadAsync("append", "meta-dur", "dur-s.parquet")).Done();
 
-        Assert.All(
-            [first, second],
-            run => Assert.Contains("'took' is a duration, in seconds", run.Out)
+        Assert.All([first, second], run =>
+            Assert.Contains("'took' is a duration, in seconds", run.Out)
         );
         Assert.Equal(
             ["10800", "10800", "3600", "3600", "7200", "7200"],

@@ -264,10 +264,8 @@ public sealed class GrowingDatasetTests(CasesSilo shared)
 
             // A merged distribution may be off by the gap between two of its 33 points.
             var tolerance = (rows.Count / 32.0) + 1;
-            Assert.All(
-                x.Quantiles,
-                point =>
-                    Assert.Equal(rows.Count(row => row.X <= point.Value), point.Rank, tolerance)
+            Assert.All(x.Quantiles, point =>
+                Assert.Equal(rows.Count(row => row.X <= point.Value), point.Rank, tolerance)
             );
         }
 
@@ -291,26 +289,24 @@ public sealed class GrowingDatasetTests(CasesSilo shared)
 
             return
             [
-                .. rows.Zip(
-                    runs,
-                    (row, run) =>
-                        (
-                            new Row(
-                                row.Values["id"].GetInt64(),
-                                long.TryParse(
-                                    row.Values["time"].ToString(),
-                                    CultureInfo.InvariantCulture,
-                                    out var time
-                                )
-                                    ? time
-                                    : null,
-                                row.Values["user"].GetString()!,
-                                row.Values["x"].GetDouble(),
-                                run.GetImportVersion(),
-                                run.SinceVersion
-                            ),
-                            Array.IndexOf(Splits, row.Split)
-                        )
+                .. rows.Zip(runs, (row, run) =>
+                    (
+                        new Row(
+                            row.Values["id"].GetInt64(),
+                            long.TryParse(
+                                row.Values["time"].ToString(),
+                                CultureInfo.InvariantCulture,
+                                out var time
+                            )
+                                ? time
+                                : null,
+                            row.Values["user"].GetString()!,
+                            row.Values["x"].GetDouble(),
+                            run.GetImportVersion(),
+                            run.SinceVersion
+                        ),
+                        Array.IndexOf(Splits, row.Split)
+                    )
                 ),
             ];
         }

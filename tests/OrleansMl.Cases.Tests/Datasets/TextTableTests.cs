@@ -246,11 +246,9 @@ public sealed class TextTableTests(CasesSilo silo)
         )
             .Done()
             .Json;
-        Assert.Contains(
-            manifest.GetProperty("schema").EnumerateArray(),
-            c =>
-                c.GetProperty("name").GetString() == "measured"
-                && c.GetProperty("kind").GetString() == "date"
+        Assert.Contains(manifest.GetProperty("schema").EnumerateArray(), c =>
+            c.GetProperty("name").GetString() == "measured"
+            && c.GetProperty("kind").GetString() == "date"
         );
     }
 

@@ -34,13 +34,10 @@ public abstract class DeviceCases(CasesSilo silo) : ColorCases(silo)
 
         Assert.NotEmpty(prediction);
         foreach (var output in JsonElement.Parse(prediction.ToString()).EnumerateObject())
-            Assert.Equal(
-                Flatten(served.Outputs[output.Name]),
-                Flatten(output.Value),
-                (a, b) =>
-                    a.ValueKind is JsonValueKind.Number
-                        ? Math.Abs(a.GetDouble() - b.GetDouble()) <= tolerance
-                        : $"{a}" == $"{b}"
+            Assert.Equal(Flatten(served.Outputs[output.Name]), Flatten(output.Value), (a, b) =>
+                a.ValueKind is JsonValueKind.Number
+                    ? Math.Abs(a.GetDouble() - b.GetDouble()) <= tolerance
+                    : $"{a}" == $"{b}"
             );
     }
 

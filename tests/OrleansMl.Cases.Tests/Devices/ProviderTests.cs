@@ -40,16 +40,12 @@ public sealed class ProviderTests(CasesSilo silo) : DeviceCases(silo)
         Assert.InRange(status.Difference!.Value, 0, 1e-3);
         Assert.Equal(expected, prediction, Close);
         await AssertFallsBackAsync("idle", "ran none of the graph's operators", _ => { });
-        await AssertFallsBackAsync(
-            "missing",
-            "CUDA",
-            options => options.AppendExecutionProvider_CUDA()
+        await AssertFallsBackAsync("missing", "CUDA", options =>
+            options.AppendExecutionProvider_CUDA()
         );
         // The first session is that of a check, which passes.
-        await AssertFallsBackAsync(
-            "lost",
-            "unplugged",
-            options => AppendWebGpu(sessions++ == 0 ? options : throw new IOException("unplugged"))
+        await AssertFallsBackAsync("lost", "unplugged", options =>
+            AppendWebGpu(sessions++ == 0 ? options : throw new IOException("unplugged"))
         );
 
         async Task AssertFallsBackAsync(string name, string reason, Action<SessionOptions> append)

@@ -39,9 +39,8 @@ public sealed class ManualCoverageTests
     {
         var blocks = ReadUnchecked().ToList();
 
-        Assert.All(
-            UnrunBlocks.All,
-            entry => Assert.Contains(blocks, block => UnrunBlocks.Matches(entry, block))
+        Assert.All(UnrunBlocks.All, entry =>
+            Assert.Contains(blocks, block => UnrunBlocks.Matches(entry, block))
         );
     }
 

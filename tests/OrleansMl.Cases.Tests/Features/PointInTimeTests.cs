@@ -25,9 +25,8 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
 
         var predicted = (await Silo.Oml("predict", "pit1", "--file", later)).Done();
         Assert.Contains(Joined, predicted.Error);
-        Assert.All(
-            Cells(predicted.Out),
-            row => Assert.Equal(row[3] == "1" ? "true" : "false", row[4])
+        Assert.All(Cells(predicted.Out), row =>
+            Assert.Equal(row[3] == "1" ? "true" : "false", row[4])
         );
 
         var job = (
@@ -37,13 +36,11 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         var scored = Read<DatasetPreview>(
             (await Silo.Oml("dataset", "rows", "pit1-scored", "--limit", "100", "--json")).Done()
         );
-        Assert.All(
-            scored.Rows,
-            row =>
-                Assert.Equal(
-                    $"{row.Values["late"]}" is "1" or "True",
-                    row.Values["p_late"].GetBoolean()
-                )
+        Assert.All(scored.Rows, row =>
+            Assert.Equal(
+                $"{row.Values["late"]}" is "1" or "True",
+                row.Values["p_late"].GetBoolean()
+            )
         );
 
         var task = (
@@ -218,14 +215,12 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         ).Done();
         var cells = Cells(mixed.Out);
         Assert.Equal(["false", "true"], cells.Take(2).Select(row => row[4]));
-        Assert.All(
-            cells[2..4],
-            row =>
-                Assert.Equal(
-                    json.Predictions[2].Outputs["late_probability"].GetSingle(),
-                    JsonSerializer.Deserialize<float>(row[5]),
-                    1e-6
-                )
+        Assert.All(cells[2..4], row =>
+            Assert.Equal(
+                json.Predictions[2].Outputs["late_probability"].GetSingle(),
+                JsonSerializer.Deserialize<float>(row[5]),
+                1e-6
+            )
         );
         Assert.Contains("'at' is 'soon', expected a date", mixed.Out);
         Assert.Contains("with an empty 'at'; 'rain' supplied by the rows", mixed.Error);

@@ -49,14 +49,11 @@ public sealed class SqlExpressionTests(CasesSilo silo) : FeatureCases(silo)
             CasesSilo.File("edges/orders-expected.yaml")
         );
 
-        Assert.All(
-            [saved, expected],
-            run =>
-            {
-                Assert.NotEqual(0, run.Code);
-                Assert.Contains("no column 'net wieght'; did you mean 'net weight'?", run.Error);
-            }
-        );
+        Assert.All([saved, expected], run =>
+        {
+            Assert.NotEqual(0, run.Code);
+            Assert.Contains("no column 'net wieght'; did you mean 'net weight'?", run.Error);
+        });
     }
 
     [Fact]

@@ -90,18 +90,15 @@ public sealed class TopicConversionTests(CasesSilo silo) : FeatureCases(silo)
             (await Silo.Oml("feature-view", "publish", "w-meters")).Done().Out,
             (await Silo.Oml("feature-view", "show", "w-meters")).Done().Out,
         ];
-        Assert.All(
-            outputs,
-            output =>
-            {
-                Assert.Contains("'available_at' is set to the event time column 'day'", output);
-                Assert.Contains("1 row skipped: the key ('meter') is empty", output);
-                Assert.Contains("1 row skipped: the event time ('day') is empty", output);
-                Assert.Contains("1 row skipped: an expression failed", output);
-                Assert.Contains("expected type date, got 20250302", output);
-                Assert.Contains("Column 'litres' was treated as missing in 2 events", output);
-            }
-        );
+        Assert.All(outputs, output =>
+        {
+            Assert.Contains("'available_at' is set to the event time column 'day'", output);
+            Assert.Contains("1 row skipped: the key ('meter') is empty", output);
+            Assert.Contains("1 row skipped: the event time ('day') is empty", output);
+            Assert.Contains("1 row skipped: an expression failed", output);
+            Assert.Contains("expected type date, got 20250302", output);
+            Assert.Contains("Column 'litres' was treated as missing in 2 events", output);
+        });
         Assert.Equal("4 4", await ReadAsync("w-meters", "meter=1"));
 
         var page = await Silo.Http.GetStringAsync("/console/features/w-meters", Token);

@@ -78,9 +78,8 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
             "test",
             "--json"
         );
-        Assert.All(
-            Scores(evaluation.Done().Out, "log_?loss"),
-            loss => Assert.Contains(Scores(run, "log_loss"), other => Math.Abs(loss - other) < 1e-5)
+        Assert.All(Scores(evaluation.Done().Out, "log_?loss"), loss =>
+            Assert.Contains(Scores(run, "log_loss"), other => Math.Abs(loss - other) < 1e-5)
         );
     }
 

@@ -116,9 +116,8 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
         Assert.Equal((4, 1, 1), (result.HumanRows, result.FunctionRows, result.UncoveredRows));
         Assert.DoesNotContain(
             "gold",
-            Assert.Single(
-                result.Notes,
-                note => note.Contains("would leak", StringComparison.Ordinal)
+            Assert.Single(result.Notes, note =>
+                note.Contains("would leak", StringComparison.Ordinal)
             )
         );
         var rows = await ReadRowsAsync("out-labeled");

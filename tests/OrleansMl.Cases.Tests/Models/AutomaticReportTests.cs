@@ -48,9 +48,8 @@ public sealed class AutomaticReportTests : IAsyncLifetime
         var report = await WaitForAsync(http, "/api/v1/models/m/versions/1/report");
 
         Assert.Contains("held-out test rows of rows@1", report.GetProperty("basis").GetString());
-        Assert.DoesNotContain(
-            (await OmlAsync("task", "list")).EnumerateArray(),
-            task => task.GetProperty("kind").GetString() == "report"
+        Assert.DoesNotContain((await OmlAsync("task", "list")).EnumerateArray(), task =>
+            task.GetProperty("kind").GetString() == "report"
         );
 
         var rejected = await DecideAsync("performance.accuracy > 1");

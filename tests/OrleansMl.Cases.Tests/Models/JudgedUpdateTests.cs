@@ -62,9 +62,8 @@ public sealed class JudgedUpdateTests(CasesSilo silo)
             .GetProperty("predictions")
             .GetString()!;
         await using var archive = await ZipFile.OpenReadAsync(bundle, Token);
-        Assert.DoesNotContain(
-            archive.Entries,
-            entry => entry.Name.Contains(predictions[^32..], StringComparison.Ordinal)
+        Assert.DoesNotContain(archive.Entries, entry =>
+            entry.Name.Contains(predictions[^32..], StringComparison.Ordinal)
         );
     }
 

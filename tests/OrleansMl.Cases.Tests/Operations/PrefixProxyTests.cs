@@ -29,14 +29,12 @@ public sealed partial class PrefixProxyTests(CasesSilo silo)
 
         Assert.True(answer.IsSuccessStatusCode, html);
         Assert.NotEmpty(links);
-        Assert.All(
-            links,
-            link =>
-                Assert.StartsWith(
-                    $"http://proxy.example{Prefix}/",
-                    new Uri(from, link).AbsoluteUri,
-                    StringComparison.Ordinal
-                )
+        Assert.All(links, link =>
+            Assert.StartsWith(
+                $"http://proxy.example{Prefix}/",
+                new Uri(from, link).AbsoluteUri,
+                StringComparison.Ordinal
+            )
         );
     }
 

@@ -57,11 +57,9 @@ public sealed class PackagedAppsTests(CasesSilo silo)
         var output = new DirectoryInfo(apps.OutputOf("http"));
         Assert.Empty(output.GetDirectories());
         var files = output.GetFiles("*.dll");
-        Assert.DoesNotContain(
-            files,
-            file =>
-                file.Name.StartsWith("Microsoft.CodeAnalysis", StringComparison.Ordinal)
-                || file.Name == "Orleans.Core.dll"
+        Assert.DoesNotContain(files, file =>
+            file.Name.StartsWith("Microsoft.CodeAnalysis", StringComparison.Ordinal)
+            || file.Name == "Orleans.Core.dll"
         );
         Assert.InRange(files.Sum(file => file.Length), 1, 8 << 20);
     }

@@ -182,28 +182,19 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo)
             ("POST federated/jobs", $"{{ {Federated}, model: {{ start: shop.late }} }}"),
         ];
 
-        await Assert.AllAsync(
-            reads,
-            read => lab.FailAsync(Forbidden, "does not share", read.Request, read.Body)
+        await Assert.AllAsync(reads, read =>
+            lab.FailAsync(Forbidden, "does not share", read.Request, read.Body)
         );
 
         await silo.ShareAsync(true, Shareable);
         // The federated check gets to read the models, and finds that devices cannot train them.
-        await Assert.AllAsync(
-            reads,
-            read =>
-                read.Request == "POST federated/check"
-                    ? lab.FailAsync(
-                        HttpStatusCode.BadRequest,
-                        "boosted tree",
-                        read.Request,
-                        read.Body
-                    )
-                    : lab.SucceedAsync(read.Request, read.Body)
+        await Assert.AllAsync(reads, read =>
+            read.Request == "POST federated/check"
+                ? lab.FailAsync(HttpStatusCode.BadRequest, "boosted tree", read.Request, read.Body)
+                : lab.SucceedAsync(read.Request, read.Body)
         );
-        await Assert.AllAsync(
-            ownerOnly,
-            use => lab.FailAsync(Forbidden, "project 'shop'", use.Request, use.Body)
+        await Assert.AllAsync(ownerOnly, use =>
+            lab.FailAsync(Forbidden, "project 'shop'", use.Request, use.Body)
         );
 
         const string ReadDerived = """{"features": ["lab.derived"], "rows": [{"carrier": "A"}]}""";
@@ -315,36 +306,28 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo)
         );
         var grains = host.Services.GetRequiredService<IGrainFactory>();
 
-        await DeniedAsync(
-            "'shop.mine'",
-            () =>
-                grains
-                    .GetGrain<ITrainingGrain>("lab.mine")
-                    .SubmitAsync($"{{ model: shop.late, dataset: shop.parcels, {Trees} }}", Token)
+        await DeniedAsync("'shop.mine'", () =>
+            grains
+                .GetGrain<ITrainingGrain>("lab.mine")
+                .SubmitAsync($"{{ model: shop.late, dataset: shop.parcels, {Trees} }}", Token)
         );
-        await DeniedAsync(
-            "does not share",
-            () =>
-                grains
-                    .GetGrain<IScoringGrain>("lab.mine")
-                    .SubmitAsync("{ model: shop.late, dataset: shop.parcels }", Token)
+        await DeniedAsync("does not share", () =>
+            grains
+                .GetGrain<IScoringGrain>("lab.mine")
+                .SubmitAsync("{ model: shop.late, dataset: shop.parcels }", Token)
         );
-        await DeniedAsync(
-            "does not share",
-            () =>
-                grains
-                    .GetGrain<IWorkGrain>("lab.mine")
-                    .SubmitAsync(
-                        new WorkSpec { Kind = "validate", Document = "dataset: shop.parcels" },
-                        Token
-                    )
+        await DeniedAsync("does not share", () =>
+            grains
+                .GetGrain<IWorkGrain>("lab.mine")
+                .SubmitAsync(
+                    new WorkSpec { Kind = "validate", Document = "dataset: shop.parcels" },
+                    Token
+                )
         );
-        await DeniedAsync(
-            "does not share",
-            () =>
-                grains
-                    .GetGrain<IFeatureViewGrain>("lab.mine")
-                    .SaveAsync("{ dataset: shop.carriers, keys: [carrier] }", "", Token)
+        await DeniedAsync("does not share", () =>
+            grains
+                .GetGrain<IFeatureViewGrain>("lab.mine")
+                .SaveAsync("{ dataset: shop.carriers, keys: [carrier] }", "", Token)
         );
     }
 
@@ -393,23 +376,19 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo)
             "POST topics/shop.events/events",
             """{"events": [{"data": 1}]}"""
         );
-        await DeniedAsync(
-            Reason,
-            () => grains.GetGrain<IDatasetGrain>("shop.carriers").DeleteAsync(null, Token)
+        await DeniedAsync(Reason, () =>
+            grains.GetGrain<IDatasetGrain>("shop.carriers").DeleteAsync(null, Token)
         );
-        await DeniedAsync(
-            Reason,
-            () => grains.GetGrain<IFeatureViewGrain>("shop.ratings").DeleteAsync(Token)
+        await DeniedAsync(Reason, () =>
+            grains.GetGrain<IFeatureViewGrain>("shop.ratings").DeleteAsync(Token)
         );
-        await DeniedAsync(
-            Reason,
-            () =>
-                grains
-                    .GetGrain<IScoringGrain>("shop.job")
-                    .SubmitAsync(
-                        "{ model: shop.mine, dataset: shop.parcels, output: shop.carriers }",
-                        Token
-                    )
+        await DeniedAsync(Reason, () =>
+            grains
+                .GetGrain<IScoringGrain>("shop.job")
+                .SubmitAsync(
+                    "{ model: shop.mine, dataset: shop.parcels, output: shop.carriers }",
+                    Token
+                )
         );
 
         // The key still reads everything, and changes what feeds only its own models.

@@ -338,9 +338,8 @@ public sealed class TypedRetrainingTests(ProjectsSilo silo)
         }
 
         var run = await LearnAsync(30);
-        Assert.Contains(
-            run.Notes,
-            note => note.Contains("earlier options", StringComparison.Ordinal)
+        Assert.Contains(run.Notes, note =>
+            note.Contains("earlier options", StringComparison.Ordinal)
         );
         await _admin.Runs.CancelAsync(run.Id, Cancel);
         await _admin.Runs.WaitAsync(run.Id, Cancel);

@@ -7,10 +7,8 @@ public sealed class MissingValuesTests(CasesSilo silo)
     public async Task A_boolean_column_with_blanks_is_scored_in_every_spelling()
     {
         string[] members = ["True", "False", ""];
-        var file = await ImportAsync(
-            "blank-flags",
-            "member,y",
-            row => $"{members[row % 3]},{10.5 * (row % 3)}"
+        var file = await ImportAsync("blank-flags", "member,y", row =>
+            $"{members[row % 3]},{10.5 * (row % 3)}"
         );
         await TrainAsync("blank-flags", "input_features: all, model_type: trees");
 
@@ -56,10 +54,8 @@ public sealed class MissingValuesTests(CasesSilo silo)
     [Fact]
     public async Task A_scored_file_says_how_its_numbers_were_read_and_its_boolean_classes_match()
     {
-        var file = await ImportAsync(
-            "shares",
-            "share,y",
-            row => $"{row / 3}%,{(row < 150 ? "False" : "True")}"
+        var file = await ImportAsync("shares", "share,y", row =>
+            $"{row / 3}%,{(row < 150 ? "False" : "True")}"
         );
         await TrainAsync("shares", "input_features: all, model_type: trees", output: "category");
 
@@ -95,10 +91,8 @@ public sealed class MissingValuesTests(CasesSilo silo)
         await ImportAsync("late-blanks", "income,y", row => $"{1000 + row},{row + 0.5}");
         await TrainAsync("late-blanks", Trees);
 
-        await ImportAsync(
-            "late-blanks",
-            "income,y",
-            row => row < 3 ? $",{150.5 + row}" : $"{1000 + row},{row + 0.5}"
+        await ImportAsync("late-blanks", "income,y", row =>
+            row < 3 ? $",{150.5 + row}" : $"{1000 + row},{row + 0.5}"
         );
         await TrainAsync(
             "late-blanks",

@@ -74,13 +74,11 @@ public sealed class OutputDriftTests(CasesSilo silo)
         );
 
         Assert.All(results, outputs => Assert.Equal(5, outputs.Count));
-        Assert.All(
-            results[0].Concat(results[1]),
-            output => Assert.InRange(output.Measures[WatchMeasure.Psi], 0, 0.001)
+        Assert.All(results[0].Concat(results[1]), output =>
+            Assert.InRange(output.Measures[WatchMeasure.Psi], 0, 0.001)
         );
-        Assert.All(
-            results[2],
-            output => Assert.InRange(output.Measures[WatchMeasure.Psi], 0.2, 100)
+        Assert.All(results[2], output =>
+            Assert.InRange(output.Measures[WatchMeasure.Psi], 0.2, 100)
         );
 
         bool Draw(double x) => random.NextDouble() < 0.7 * x;

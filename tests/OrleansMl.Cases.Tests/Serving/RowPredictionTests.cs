@@ -25,9 +25,8 @@ public sealed class RowPredictionTests(CasesSilo silo)
         );
         Assert.Equal(1, evaluated.Done().Json.GetProperty("accuracy").GetDouble());
         (await BatchAsync("inputs-0-1")).Done();
-        Assert.All(
-            await RowsAsync("inputs-0-1-scored"),
-            row => Assert.Equal(Text(row, "room"), Text(row, "predicted_room"))
+        Assert.All(await RowsAsync("inputs-0-1-scored"), row =>
+            Assert.Equal(Text(row, "room"), Text(row, "predicted_room"))
         );
         foreach (var (heated, lit) in new[] { ("1", "0"), ("true", "false"), ("1.0", "no") })
             Assert.Equal(
@@ -59,9 +58,8 @@ public sealed class RowPredictionTests(CasesSilo silo)
         );
         Assert.Equal(60, file.Done().Json.GetProperty("correct").GetInt32());
         (await BatchAsync("spaces-in-names")).Done();
-        Assert.All(
-            await RowsAsync("spaces-in-names-scored"),
-            row => Assert.Equal(Text(row, "tree name"), Text(row, "predicted_tree"))
+        Assert.All(await RowsAsync("spaces-in-names-scored"), row =>
+            Assert.Equal(Text(row, "tree name"), Text(row, "predicted_tree"))
         );
         Assert.Equal(
             "oak",

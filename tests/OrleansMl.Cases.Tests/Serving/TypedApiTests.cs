@@ -86,14 +86,8 @@ public sealed class TypedApiTests(CasesSilo silo) : IAsyncLifetime
                 expected.Predictions.Select(row => row.Label),
                 predictions.Select(row => row.Value ? "true" : "false")
             );
-            Assert.All(
-                expected.Predictions.Zip(predictions),
-                pair =>
-                    Assert.Equal(
-                        pair.First.Probability!.Value,
-                        pair.Second.Probability!.Value,
-                        1e-6
-                    )
+            Assert.All(expected.Predictions.Zip(predictions), pair =>
+                Assert.Equal(pair.First.Probability!.Value, pair.Second.Probability!.Value, 1e-6)
             );
             Assert.True(await model.ReportOutcomeAsync(predictions[3].Id, rows[3].Late, Cancel));
             Assert.Equal(

@@ -43,9 +43,8 @@ public sealed class TypedTextTests(CasesSilo silo) : IDisposable
         Assert.Equal(["text", "number"], withText.Inputs.Select(input => input.Type));
         var withoutText = await _client.Runs.CheckAsync(Config("all"), Cancel);
         Assert.Equal("Km", Assert.Single(withoutText.Inputs).Name);
-        Assert.Contains(
-            withoutText.Notes,
-            note => note.Contains("free text in 'Text'", StringComparison.Ordinal)
+        Assert.Contains(withoutText.Notes, note =>
+            note.Contains("free text in 'Text'", StringComparison.Ordinal)
         );
 
         static string Config(string inputs) =>

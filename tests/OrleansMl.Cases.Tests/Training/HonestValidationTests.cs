@@ -96,9 +96,8 @@ public sealed class HonestValidationTests(CasesSilo silo)
 
         Assert.Equal("day", state.DetectedTime);
         Assert.True(state.Scores["r2"] < 0.5, $"R² {state.Scores["r2"]}");
-        Assert.DoesNotContain(
-            state.Warnings!,
-            warning => warning.Code == TrainingWarningCodes.TemporalLeakage
+        Assert.DoesNotContain(state.Warnings!, warning =>
+            warning.Code == TrainingWarningCodes.TemporalLeakage
         );
         var shown = (await OmlAsync("search", "show", "walk")).Out;
         Assert.Contains("validated by time", shown);
@@ -116,9 +115,8 @@ public sealed class HonestValidationTests(CasesSilo silo)
             "{ model: walk-shuffled, dataset: walk-shuffled, input_features: all, output_features: [{ name: price, type: number }], model_type: trees }"
         );
 
-        var warning = Assert.Single(
-            run.Warnings!,
-            warning => warning.Code == TrainingWarningCodes.TemporalLeakage
+        var warning = Assert.Single(run.Warnings!, warning =>
+            warning.Code == TrainingWarningCodes.TemporalLeakage
         );
         Assert.Contains("--time day", warning.Message);
     }

@@ -70,9 +70,8 @@ public sealed class LeakageWarningTests(CasesSilo silo)
             await silo.Http.GetStringAsync("console/runs/leak-edge", Token),
             await silo.Http.GetStringAsync("console/models/leak-edge/versions/1", Token),
         ];
-        Assert.All(
-            surfaces,
-            text => Assert.Matches(@"(?i)warning \(target_leakage\).*refund", text)
+        Assert.All(surfaces, text =>
+            Assert.Matches(@"(?i)warning \(target_leakage\).*refund", text)
         );
         Assert.Contains("warnings.target_leakage 1 (refund)", await PromoteAsync(Rule));
         Assert.DoesNotContain(

@@ -88,9 +88,8 @@ public sealed class LearnedFromSmallTablesTests(CasesSilo silo)
         var category = await TrainAsync("dates", "data/dates.csv", "data/dates.yaml");
         var date = (await silo.Oml("train", typed, "--follow", "--json")).Done();
 
-        Assert.Contains(
-            Notes(category),
-            note => note!.Contains("use type: date", StringComparison.Ordinal)
+        Assert.Contains(Notes(category), note =>
+            note!.Contains("use type: date", StringComparison.Ordinal)
         );
         Assert.True(Accuracy(date) >= 0.9, date.Out);
     }

@@ -30,9 +30,8 @@ public sealed class RolledBackStartTests(CasesSilo silo) : IDisposable
         Assert.Null(await CheckAsync("latest"));
 
         await MoveChampionAsync(1);
-        var warning = Assert.Single(
-            (await TrainAsync("latest")).Warnings!,
-            each => each.Code == Code
+        var warning = Assert.Single((await TrainAsync("latest")).Warnings!, each =>
+            each.Code == Code
         );
 
         Assert.StartsWith($"{Model}@2 was rolled back", warning.Message, StringComparison.Ordinal);

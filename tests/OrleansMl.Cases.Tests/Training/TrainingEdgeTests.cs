@@ -74,9 +74,8 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
         );
         var warmStart = await TrainWithAsync("start_from: edge-nodes@1");
 
-        Assert.Single(
-            ensemble.Done().Json.GetProperty("notes").EnumerateArray(),
-            note => $"{note}".Contains("a kernel model compares", StringComparison.Ordinal)
+        Assert.Single(ensemble.Done().Json.GetProperty("notes").EnumerateArray(), note =>
+            $"{note}".Contains("a kernel model compares", StringComparison.Ordinal)
         );
         Assert.Contains("edge-nodes@1 is an ensemble", warmStart.Error);
 
@@ -153,9 +152,8 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
 
         Assert.Equal("x,z,predicted_lo,predicted_hi,note", lines[0]);
         Assert.Equal(301, lines.Length);
-        Assert.All(
-            lines[1..].Select(line => line.Split(',')),
-            cells => Assert.True(Number(cells[2]) <= Number(cells[3]))
+        Assert.All(lines[1..].Select(line => line.Split(',')), cells =>
+            Assert.True(Number(cells[2]) <= Number(cells[3]))
         );
         Assert.Equal("hi", high.Done().Json.GetProperty("output").GetString());
     }

@@ -21,10 +21,8 @@ public sealed class RealClassTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task A_property_that_reads_the_label_is_no_input_and_a_model_that_had_it_is_replaced()
     {
-        var trips = Draw(
-            1_000,
-            (i, random) =>
-                new Trip(10 + (i % 20), (10 + (i % 20)) * (1 + (2 * random.NextSingle())))
+        var trips = Draw(1_000, (i, random) =>
+            new Trip(10 + (i % 20), (10 + (i % 20)) * (1 + (2 * random.NextSingle())))
         );
         await TrainAsEarlierReleasesAsync(trips, "class-price", "{ name: Price, type: number }");
         var leaking = await Http.Predictor<Trip, float>("class-price")
@@ -42,19 +40,17 @@ public sealed class RealClassTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task Missing_values_and_renamed_enum_members_are_predicted_with_notes()
     {
-        var parcels = Draw(
-            300,
-            (i, random) =>
-                new Parcel<Mode>(
-                    (Mode)(i % 2),
-                    random.Next(90),
-                    $"zone{i % 3}",
-                    random.NextSingle(),
-                    i % 5 == 0,
-                    new DateOnly(2026, 1, 1 + random.Next(28)),
-                    random.Next(9),
-                    i % 2 == 1
-                )
+        var parcels = Draw(300, (i, random) =>
+            new Parcel<Mode>(
+                (Mode)(i % 2),
+                random.Next(90),
+                $"zone{i % 3}",
+                random.NextSingle(),
+                i % 5 == 0,
+                new DateOnly(2026, 1, 1 + random.Next(28)),
+                random.Next(9),
+                i % 2 == 1
+            )
         );
         var model = await Http.TrainAsync(
             parcels,
@@ -124,10 +120,8 @@ public sealed class RealClassTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task A_float_label_names_classes_with_or_without_a_cast()
     {
-        var digits = Draw(
-            400,
-            (i, random) =>
-                new Digit([(i % 10) + (random.NextDouble() / 2), random.NextDouble()], i % 10)
+        var digits = Draw(400, (i, random) =>
+            new Digit([(i % 10) + (random.NextDouble() / 2), random.NextDouble()], i % 10)
         );
         var options = new TrainingOptions<Digit> { Classify = true, Iterations = 20 };
 
@@ -161,16 +155,14 @@ public sealed class RealClassTests(CasesSilo silo) : TypedTest(silo)
     public async Task Owned_types_durations_and_foreign_keys_are_learned_and_explained()
     {
         string[] countries = ["NO", "SE", "DK", "DE"];
-        var rows = Draw(
-            600,
-            (i, random) =>
-                new Shipment(
-                    i,
-                    random.Next(20),
-                    new(countries[random.Next(4)]),
-                    TimeSpan.FromHours(random.Next(9)),
-                    random.NextDouble()
-                )
+        var rows = Draw(600, (i, random) =>
+            new Shipment(
+                i,
+                random.Next(20),
+                new(countries[random.Next(4)]),
+                TimeSpan.FromHours(random.Next(9)),
+                random.NextDouble()
+            )
         );
 
         await TrainAsEarlierReleasesAsync(
@@ -225,9 +217,8 @@ public sealed class RealClassTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task Errors_name_the_option_instead_of_a_line_that_was_generated()
     {
-        var rows = Draw(
-            50,
-            (i, _) => new { Text = $"this is ticket number {i}", Label = i % 2 == 0 }
+        var rows = Draw(50, (i, _) =>
+            new { Text = $"this is ticket number {i}", Label = i % 2 == 0 }
         );
 
         var text = await Assert.ThrowsAsync<OrleansMlException>(() =>

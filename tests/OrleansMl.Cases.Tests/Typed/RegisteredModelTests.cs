@@ -20,18 +20,13 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
         const string Name = "registered-parcels";
         var release = new TaskCompletionSource();
         var reads = 0;
-        using var first = await StartAsync(
-            Grains,
-            Name,
-            Keyed,
-            () =>
-            {
-                release.Task.Wait(Cancel);
-                return Interlocked.Increment(ref reads) == 1
-                    ? throw new IOException("The database is away.")
-                    : Parcels(0, 300, limit: 500);
-            }
-        );
+        using var first = await StartAsync(Grains, Name, Keyed, () =>
+        {
+            release.Task.Wait(Cancel);
+            return Interlocked.Increment(ref reads) == 1
+                ? throw new IOException("The database is away.")
+                : Parcels(0, 300, limit: 500);
+        });
         var model = PredictorOf(first);
 
         // The host has started although no row could be read, and a failure is retried.
@@ -72,16 +67,11 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
 
         async Task<int> RestartAsync()
         {
-            using var app = await StartAsync(
-                Http,
-                Name,
-                Keyed,
-                () =>
-                {
-                    Interlocked.Increment(ref reads);
-                    return Parcels(0, 400, limit: 500);
-                }
-            );
+            using var app = await StartAsync(Http, Name, Keyed, () =>
+            {
+                Interlocked.Increment(ref reads);
+                return Parcels(0, 400, limit: 500);
+            });
             await PredictorOf(app).WaitUntilReadyAsync(Cancel);
             Assert.Equal(2, reads);
             return (await PredictorOf(app).PredictAsync(Parcel.Middle, Cancel)).Version;
@@ -107,11 +97,8 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
         };
         foreach (var (options, version) in new[] { (costly, 2), (Keyed, 3) })
         {
-            using var app = await StartAsync(
-                Http,
-                Name,
-                options,
-                () => Parcels(0, 300, limit: 500)
+            using var app = await StartAsync(Http, Name, options, () =>
+                Parcels(0, 300, limit: 500)
             );
             await PredictorOf(app).WaitUntilReadyAsync(Cancel);
             Assert.Equal(
@@ -125,15 +112,13 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
     public async Task An_interval_covers_its_fraction_of_new_rows()
     {
         var trips = Draw(3_000, (i, random) => new Trip(i % 50, (i % 50 * 60) + random.Next(600)));
-        using var app = await StartAppAsync(
-            Http,
-            services =>
-                services.AddModel(
-                    "registered-trips",
-                    trip => trip.Seconds,
-                    _ => trips.Take(2_000),
-                    new() { Interval = 0.8 }
-                )
+        using var app = await StartAppAsync(Http, services =>
+            services.AddModel(
+                "registered-trips",
+                trip => trip.Seconds,
+                _ => trips.Take(2_000),
+                new() { Interval = 0.8 }
+            )
         );
         var model = app.Services.GetRequiredService<IPredictor<Trip, double>>();
         await model.WaitUntilReadyAsync(Cancel);
@@ -150,19 +135,16 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
     }
 
     private static IReadOnlyList<Parcel> Parcels(int first, int count, int limit) =>
-        Draw(
-            count,
-            (i, random) =>
-            {
-                var km = random.Next(800);
-                return new Parcel(
-                    $"P{first + i}",
-                    $"C{i % 30}",
-                    km,
-                    km + random.Next(-100, 100) > limit
-                );
-            }
-        );
+        Draw(count, (i, random) =>
+        {
+            var km = random.Next(800);
+            return new Parcel(
+                $"P{first + i}",
+                $"C{i % 30}",
+                km,
+                km + random.Next(-100, 100) > limit
+            );
+        });
 
     private static IPredictor<Parcel, bool> PredictorOf(IHost app) =>
         app.Services.GetRequiredService<IPredictor<Parcel, bool>>();
@@ -173,9 +155,8 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
         ModelOptions<Parcel, bool> options,
         Func<IEnumerable<Parcel>> rows
     ) =>
-        StartAppAsync(
-            ml,
-            services => services.AddModel(name, parcel => parcel.Late, _ => rows(), options)
+        StartAppAsync(ml, services =>
+            services.AddModel(name, parcel => parcel.Late, _ => rows(), options)
         );
 
     private sealed record Parcel(string Number, string Customer, int Km, bool Late = false)

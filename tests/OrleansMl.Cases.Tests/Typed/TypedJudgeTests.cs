@@ -141,33 +141,19 @@ public sealed class TypedJudgeTests(CasesSilo silo) : TypedTest(silo)
         }
     }
 
-    private static IReadOnlyList<Trip> Trips() =>
-        Draw(
-            2_000,
-            (id, random) =>
-            {
-                var km = 20 * random.NextDouble();
-                return new Trip(id, km, (60 + (120 * km)) * (0.5 + random.NextDouble()));
-            }
-        );
+    private static IReadOnlyList<Trip> Trips() => Draw(2_000, (id, random) =>
+        {
+            var km = 20 * random.NextDouble();
+            return new Trip(id, km, (60 + (120 * km)) * (0.5 + random.NextDouble()));
+        });
 
-    private static IReadOnlyList<Player> Players(int count) =>
-        Draw(
-            count,
-            (id, random) =>
-            {
-                var hours = 20 * random.NextDouble();
-                var platform = (Platform)random.Next(3);
-                var risk = 1 / (1 + Math.Exp(hours - (platform is Platform.Phone ? 12 : 7)));
-                return new Player(
-                    id,
-                    random.Next(1, 60),
-                    hours,
-                    platform,
-                    random.NextDouble() < risk
-                );
-            }
-        );
+    private static IReadOnlyList<Player> Players(int count) => Draw(count, (id, random) =>
+        {
+            var hours = 20 * random.NextDouble();
+            var platform = (Platform)random.Next(3);
+            var risk = 1 / (1 + Math.Exp(hours - (platform is Platform.Phone ? 12 : 7)));
+            return new Player(id, random.Next(1, 60), hours, platform, random.NextDouble() < risk);
+        });
 
     private Task<TrainedModel<Trip, double>> TrainAsync(
         string name,

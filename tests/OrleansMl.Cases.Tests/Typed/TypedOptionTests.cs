@@ -6,14 +6,11 @@ namespace OrleansMl.Cases.Tests.Typed;
 
 public sealed class TypedOptionTests(CasesSilo silo) : TypedTest(silo)
 {
-    private static readonly IReadOnlyList<Loan> Loans = Draw(
-        2_000,
-        (_, random) =>
-        {
-            var risk = random.Next(10) / 10.0;
-            return new Loan(risk, 1, random.NextDouble() < risk);
-        }
-    );
+    private static readonly IReadOnlyList<Loan> Loans = Draw(2_000, (_, random) =>
+    {
+        var risk = random.Next(10) / 10.0;
+        return new Loan(risk, 1, random.NextDouble() < risk);
+    });
 
     [Fact]
     public async Task Costs_move_the_threshold()
@@ -120,14 +117,12 @@ public sealed class TypedOptionTests(CasesSilo silo) : TypedTest(silo)
             )
         );
         string[] words = ["parcel", "invoice", "please", "again", "today", "thanks", "my", "the"];
-        var tickets = Draw(
-            300,
-            (i, random) =>
-                new
-                {
-                    Text = $"{string.Join(' ', random.GetItems(words, 8))} {(i % 2 == 0 ? "broken" : "fine")}",
-                    Urgent = i % 2 == 0,
-                }
+        var tickets = Draw(300, (i, random) =>
+            new
+            {
+                Text = $"{string.Join(' ', random.GetItems(words, 8))} {(i % 2 == 0 ? "broken" : "fine")}",
+                Urgent = i % 2 == 0,
+            }
         );
         var text = await Http.TrainAsync(
             tickets,

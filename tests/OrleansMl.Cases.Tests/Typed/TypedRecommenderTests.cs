@@ -17,15 +17,13 @@ public sealed class TypedRecommenderTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task A_recommender_is_trained_once_and_uses_each_new_event_over_both_transports()
     {
-        var purchases = Draw(
-            2_400,
-            (i, random) =>
-                new Purchase(
-                    UserOf(i % 300),
-                    FirstSku + (i % 3 * GroupSize) + random.Next(GroupSize),
-                    Start.AddHours(random.Next(2_000)),
-                    Kept: true
-                )
+        var purchases = Draw(2_400, (i, random) =>
+            new Purchase(
+                UserOf(i % 300),
+                FirstSku + (i % 3 * GroupSize) + random.Next(GroupSize),
+                Start.AddHours(random.Next(2_000)),
+                Kept: true
+            )
         );
         var options = new RecommenderOptions<Purchase>
         {

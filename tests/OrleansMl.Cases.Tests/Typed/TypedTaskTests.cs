@@ -10,15 +10,13 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task Forecasts_have_intervals_for_given_rows_and_for_the_next_steps()
     {
-        var sales = Draw(
-            214,
-            (i, random) =>
-                new Sale(
-                    i % 2,
-                    new DateOnly(2026, 1, 1).AddDays(i / 2),
-                    random.Next(4, 6),
-                    (100 * (1 + (i % 2))) + (10 * (i / 2 % 7)) + random.Next(5)
-                )
+        var sales = Draw(214, (i, random) =>
+            new Sale(
+                i % 2,
+                new DateOnly(2026, 1, 1).AddDays(i / 2),
+                random.Next(4, 6),
+                (100 * (1 + (i % 2))) + (10 * (i / 2 % 7)) + random.Next(5)
+            )
         );
         var options = new ForecastOptions<Sale>
         {
@@ -51,9 +49,8 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
                 strict: true
             );
             Assert.All(next, (step, i) => Assert.Equal(future[i].Units, step.Value, 6.0));
-            Assert.All(
-                next,
-                step => Assert.True(step.Lower < step.Value && step.Value < step.Upper)
+            Assert.All(next, step =>
+                Assert.True(step.Lower < step.Value && step.Value < step.Upper)
             );
             Assert.True(await model.ReportOutcomeAsync(next[2].Id, future[2].Units, Cancel));
         }
@@ -77,9 +74,8 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task Months_in_two_properties_are_summed_to_quarters()
     {
-        var months = Draw(
-            48,
-            (i, random) => new MonthlySale(2021 + (i / 12), (i % 12) + 1, 100 + random.Next(3))
+        var months = Draw(48, (i, random) =>
+            new MonthlySale(2021 + (i / 12), (i % 12) + 1, 100 + random.Next(3))
         );
         var options = new ForecastOptions<MonthlySale>
         {
@@ -108,15 +104,13 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task Candidates_are_ranked_by_unrounded_scores_and_a_worse_ranker_stays_out()
     {
-        var hits = Draw(
-            1_500,
-            (i, random) =>
-                new Hit(
-                    i / 10,
-                    (i % 5) + random.NextDouble(),
-                    random.NextDouble(),
-                    (uint)(i % 5 * random.Next(2, 4) / 3)
-                )
+        var hits = Draw(1_500, (i, random) =>
+            new Hit(
+                i / 10,
+                (i % 5) + random.NextDouble(),
+                random.NextDouble(),
+                (uint)(i % 5 * random.Next(2, 4) / 3)
+            )
         );
         var options = new RankingOptions<Hit> { Query = hit => hit.GroupId };
         var trained = await Http.TrainRankerAsync(
@@ -163,13 +157,11 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task Anomalies_have_scores_and_name_their_properties()
     {
-        var payments = Draw(
-            500,
-            (_, random) =>
-                new Payment(
-                    new(Math.Exp(6 * random.NextDouble() * random.NextDouble())),
-                    random.NextDouble()
-                )
+        var payments = Draw(500, (_, random) =>
+            new Payment(
+                new(Math.Exp(6 * random.NextDouble() * random.NextDouble())),
+                random.NextDouble()
+            )
         );
         await Grains.TrainAnomalyDetectorAsync(payments.Take(400), "task-odd", null, Cancel);
         var trained = await Http.TrainAnomalyDetectorAsync(
@@ -193,10 +185,8 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task Auto_searches_once_for_the_same_rows_and_keeps_a_count_a_quantity()
     {
-        var rows = Draw(
-            300,
-            (i, random) =>
-                new Hit(0, (i % 5) + (random.NextDouble() / 2), random.NextDouble(), (uint)(i % 5))
+        var rows = Draw(300, (i, random) =>
+            new Hit(0, (i % 5) + (random.NextDouble() / 2), random.NextDouble(), (uint)(i % 5))
         );
         var options = new TrainingOptions<Hit>
         {

@@ -17,9 +17,8 @@ public sealed class TypedWindowTests(CasesSilo silo) : TypedTest(silo)
     )
     {
         // The label is the count itself, so a prediction shows what was counted.
-        var drawn = Draw(
-            1_500,
-            (i, random) => new Order(i, random.Next(60), Start.AddHours(i), random.Next(9))
+        var drawn = Draw(1_500, (i, random) =>
+            new Order(i, random.Next(60), Start.AddHours(i), random.Next(9))
         );
         var orders = drawn
             .Select(order =>
@@ -97,9 +96,8 @@ public sealed class TypedWindowTests(CasesSilo silo) : TypedTest(silo)
         );
         await Api.Datasets.ImportAsync(View, [path], cancellationToken: Cancel);
         await SaveViewAsync("Level");
-        var orders = Draw(
-            400,
-            (i, random) => new Order(i, i % 40, Start.AddHours(i), random.Next(9), i % 4)
+        var orders = Draw(400, (i, random) =>
+            new Order(i, i % 40, Start.AddHours(i), random.Next(9), i % 4)
         );
 
         var first = await TrainAsync();

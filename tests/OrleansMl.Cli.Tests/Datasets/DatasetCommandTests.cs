@@ -13,10 +13,8 @@ public sealed class DatasetCommandTests : IDisposable
     public async Task Import_sends_kinds_classes_and_splits()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/api/v1/datasets/churn/import",
-            (context, _) => FakeGateway.Event(context, "done", new { manifest = Manifest() })
+        gateway.On("POST", "/api/v1/datasets/churn/import", (context, _) =>
+            FakeGateway.Event(context, "done", new { manifest = Manifest() })
         );
         var file = Path.Combine(_folder, "a.csv");
         await File.WriteAllTextAsync(file, "x\n1\n", TestContext.Current.CancellationToken);
@@ -55,10 +53,8 @@ public sealed class DatasetCommandTests : IDisposable
     public async Task Append_leaves_the_split_to_the_parent()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/api/v1/datasets/churn/import",
-            (context, _) => FakeGateway.Event(context, "done", new { manifest = Manifest() })
+        gateway.On("POST", "/api/v1/datasets/churn/import", (context, _) =>
+            FakeGateway.Event(context, "done", new { manifest = Manifest() })
         );
         var file = Path.Combine(_folder, "a.csv");
         await File.WriteAllTextAsync(file, "x\n1\n", TestContext.Current.CancellationToken);

@@ -43,10 +43,8 @@ internal sealed class FakeFederation : IAsyncDisposable
     public static async Task<FakeFederation> StartAsync(int admits = Size)
     {
         var fake = new FakeFederation(await FakeGateway.StartAsync(), admits);
-        fake.Gateway.On(
-                "POST",
-                "/api/v1/federated/jobs",
-                (context, _) => FakeGateway.Json(context, fake.Job(), 202)
+        fake.Gateway.On("POST", "/api/v1/federated/jobs", (context, _) =>
+                FakeGateway.Json(context, fake.Job(), 202)
             )
             .On("GET", "/api/v1/federated/jobs/phones", (context, _) => fake.ShowAsync(context))
             .OnJson(
@@ -65,20 +63,15 @@ internal sealed class FakeFederation : IAsyncDisposable
                     Lineage = new ModelLineage(),
                 }
             )
-            .On(
-                "POST",
-                "/fl/v1/devices",
-                (context, count) =>
-                    FakeGateway.Json(
-                        context,
-                        new DeviceRegistered
-                        {
-                            Device = count,
-                            Token = $"{count}",
-                            ExpiresAt = DateTimeOffset.UnixEpoch,
-                        }
-                    )
-            )
+            .On("POST", "/fl/v1/devices", (context, count) => FakeGateway.Json(
+                    context,
+                    new DeviceRegistered
+                    {
+                        Device = count,
+                        Token = $"{count}",
+                        ExpiresAt = DateTimeOffset.UnixEpoch,
+                    }
+                ))
             .OnJson(
                 "POST",
                 "/api/v1/federated/jobs/phones/cancel",
@@ -106,16 +99,11 @@ internal sealed class FakeFederation : IAsyncDisposable
         for (var round = 1; round <= Rounds; round++)
         {
             var number = round;
-            fake.Gateway.On(
-                    "GET",
-                    $"/fl/v1/tasks/{round}/weights",
-                    (context, _) =>
-                        context.Response.Body.WriteAsync(Weights, context.RequestAborted).AsTask()
+            fake.Gateway.On("GET", $"/fl/v1/tasks/{round}/weights", (context, _) =>
+                    context.Response.Body.WriteAsync(Weights, context.RequestAborted).AsTask()
                 )
-                .On(
-                    "PUT",
-                    $"/fl/v1/tasks/{round}/update",
-                    (context, _) => fake.TakeAsync(context, number)
+                .On("PUT", $"/fl/v1/tasks/{round}/update", (context, _) =>
+                    fake.TakeAsync(context, number)
                 );
         }
         return fake;

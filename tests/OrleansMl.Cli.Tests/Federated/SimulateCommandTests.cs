@@ -215,20 +215,12 @@ public sealed class SimulateCommandTests : IDisposable
     public async Task An_interrupted_simulation_cancels_its_job()
     {
         await using var federation = await FakeFederation.StartAsync();
-        federation.Gateway.On(
-            "POST",
-            "/fl/v1/check-in",
-            async (context, _) =>
-            {
-                await _interrupt.CancelAsync();
-                // An empty response could reach a device before the interrupt does, and fail the simulation.
-                await Task.Delay(
-                    Timeout.InfiniteTimeSpan,
-                    TimeProvider.System,
-                    context.RequestAborted
-                );
-            }
-        );
+        federation.Gateway.On("POST", "/fl/v1/check-in", async (context, _) =>
+        {
+            await _interrupt.CancelAsync();
+            // An empty response could reach a device before the interrupt does, and fail the simulation.
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
+        });
 
         var run = await RunAsync(federation, "seed: 4");
 
@@ -323,18 +315,15 @@ public sealed class SimulateCommandTests : IDisposable
                     Bytes = 1,
                 }
             )
-            .On(
-                "GET",
-                "/api/v1/datasets/parcels/versions/1/rows",
-                (context, count) =>
-                    FakeGateway.Json(
-                        context,
-                        new DatasetPreview
-                        {
-                            Dataset = dataset,
-                            Rows = count == 1 ? Parcels(unlabeled) : [],
-                        }
-                    )
+            .On("GET", "/api/v1/datasets/parcels/versions/1/rows", (context, count) =>
+                FakeGateway.Json(
+                    context,
+                    new DatasetPreview
+                    {
+                        Dataset = dataset,
+                        Rows = count == 1 ? Parcels(unlabeled) : [],
+                    }
+                )
             );
 
         return RunAsync(

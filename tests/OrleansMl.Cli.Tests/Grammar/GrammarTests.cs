@@ -60,15 +60,13 @@ public sealed class GrammarTests
 
     [Fact]
     public void Every_kind_in_the_trash_is_a_noun_that_can_be_deleted() =>
-        Assert.All(
-            DeletionKinds.All,
-            kind =>
-                Assert.Empty(
-                    OmlProgram
-                        .Build()
-                        .Parse([kind, "delete", "x", "--dry-run", "--force", "--purge"])
-                        .Errors
-                )
+        Assert.All(DeletionKinds.All, kind =>
+            Assert.Empty(
+                OmlProgram
+                    .Build()
+                    .Parse([kind, "delete", "x", "--dry-run", "--force", "--purge"])
+                    .Errors
+            )
         );
 
     [Fact]
@@ -90,9 +88,8 @@ public sealed class GrammarTests
                 .Order(StringComparer.Ordinal),
             named.Distinct().Order(StringComparer.Ordinal)
         );
-        Assert.All(
-            CommandCatalog.CommonPath,
-            step => Assert.Empty(OmlProgram.Build().Parse(step.Line).Errors)
+        Assert.All(CommandCatalog.CommonPath, step =>
+            Assert.Empty(OmlProgram.Build().Parse(step.Line).Errors)
         );
     }
 

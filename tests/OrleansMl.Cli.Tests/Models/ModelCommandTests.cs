@@ -147,15 +147,11 @@ public sealed class ModelCommandTests : IDisposable
     {
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("GET", "/api/v1/models/fashion/versions/latest", Version());
-        gateway.On(
-            "GET",
-            "/api/v1/models/fashion/versions/latest/onnx",
-            async (context, _) =>
-            {
-                context.Response.Headers.ETag = $"\"{ArtifactId.Of("abc"u8)}\"";
-                await context.Response.Body.WriteAsync("abc"u8.ToArray(), context.RequestAborted);
-            }
-        );
+        gateway.On("GET", "/api/v1/models/fashion/versions/latest/onnx", async (context, _) =>
+        {
+            context.Response.Headers.ETag = $"\"{ArtifactId.Of("abc"u8)}\"";
+            await context.Response.Body.WriteAsync("abc"u8.ToArray(), context.RequestAborted);
+        });
         var file = Path.Combine(_folder, "m.onnx");
 
         var run = await CliRun.Of(gateway, "model", "export", "fashion", file, "--json");
@@ -171,11 +167,8 @@ public sealed class ModelCommandTests : IDisposable
     public async Task A_stale_alias_move_exits_4()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "PUT",
-            "/api/v1/models/fashion/aliases/champion",
-            (context, _) =>
-                FakeGateway.Error(context, 409, "conflict", "champion points at 5, not 3")
+        gateway.On("PUT", "/api/v1/models/fashion/aliases/champion", (context, _) =>
+            FakeGateway.Error(context, 409, "conflict", "champion points at 5, not 3")
         );
 
         var run = await CliRun.Of(

@@ -113,24 +113,20 @@ public sealed class EvaluateCommandTests : IDisposable
     {
         await using var gateway = await FakeGateway.StartAsync();
         Serve(gateway, reported: 0.5);
-        gateway.On(
-            "POST",
-            "/api/v1/models/m/versions/1/predict/dataset",
-            (context, _) =>
-            {
-                Assert.Equal(
-                    "?dataset=d&split=test&unmonitored=true",
-                    context.Request.QueryString.Value
-                );
-                return context.Response.WriteAsync(
-                    """
-                    {"line":2,"values":{},"truth":{"label":0},"prediction":{"label":"1","outputs":{},"notes":["training never saw 'gig' in 'job'"]}}
-                    {"line":3,"values":{},"truth":{"label":1},"prediction":{"label":"1","outputs":{}}}
-                    """,
-                    context.RequestAborted
-                );
-            }
-        );
+        gateway.On("POST", "/api/v1/models/m/versions/1/predict/dataset", (context, _) =>
+        {
+            Assert.Equal(
+                "?dataset=d&split=test&unmonitored=true",
+                context.Request.QueryString.Value
+            );
+            return context.Response.WriteAsync(
+                """
+                {"line":2,"values":{},"truth":{"label":0},"prediction":{"label":"1","outputs":{},"notes":["training never saw 'gig' in 'job'"]}}
+                {"line":3,"values":{},"truth":{"label":1},"prediction":{"label":"1","outputs":{}}}
+                """,
+                context.RequestAborted
+            );
+        });
 
         var run = await CliRun.Of(
             gateway,
@@ -226,38 +222,34 @@ public sealed class EvaluateCommandTests : IDisposable
                     ],
                 }
             )
-            .On(
-                "POST",
-                "/v2/models/m/versions/1/infer",
-                async (context, _) =>
-                {
-                    int[] pixels =
-                    [
-                        .. Assert
-                            .Single(InferenceProtocol.Inputs(context))
-                            .Data.ToArray()
-                            .Select(pixel => (int)pixel),
-                    ];
-                    await FakeGateway.Json(
-                        context,
-                        new Dictionary<string, object>
+            .On("POST", "/v2/models/m/versions/1/infer", async (context, _) =>
+            {
+                int[] pixels =
+                [
+                    .. Assert
+                        .Single(InferenceProtocol.Inputs(context))
+                        .Data.ToArray()
+                        .Select(pixel => (int)pixel),
+                ];
+                await FakeGateway.Json(
+                    context,
+                    new Dictionary<string, object>
+                    {
+                        ["model_name"] = "m",
+                        ["model_version"] = "1",
+                        ["outputs"] = new[]
                         {
-                            ["model_name"] = "m",
-                            ["model_version"] = "1",
-                            ["outputs"] = new[]
+                            new
                             {
-                                new
-                                {
-                                    name = "label",
-                                    datatype = "INT64",
-                                    shape = new[] { pixels.Length },
-                                    data = pixels,
-                                },
+                                name = "label",
+                                datatype = "INT64",
+                                shape = new[] { pixels.Length },
+                                data = pixels,
                             },
-                        }
-                    );
-                }
-            );
+                        },
+                    }
+                );
+            });
 
     private string Images(byte[] pixels) =>
         Write(

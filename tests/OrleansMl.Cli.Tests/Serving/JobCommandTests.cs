@@ -18,17 +18,14 @@ public sealed class JobCommandTests : IDisposable
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("POST", "/api/v1/jobs", Job(InferenceJobPhase.Queued, 0), 202);
         var calls = 0;
-        gateway.On(
-            "GET",
-            "/api/v1/jobs/j",
-            (context, _) =>
-                context.Response.WriteAsJsonAsync(
-                    calls++ == 0
-                        ? Job(InferenceJobPhase.Running, 40)
-                        : Job(InferenceJobPhase.Succeeded, 100),
-                    OrleansMl.Contracts.ContractsJson.Options,
-                    TestContext.Current.CancellationToken
-                )
+        gateway.On("GET", "/api/v1/jobs/j", (context, _) =>
+            context.Response.WriteAsJsonAsync(
+                calls++ == 0
+                    ? Job(InferenceJobPhase.Running, 40)
+                    : Job(InferenceJobPhase.Succeeded, 100),
+                OrleansMl.Contracts.ContractsJson.Options,
+                TestContext.Current.CancellationToken
+            )
         );
         var file = Path.Combine(_folder, "batch.yaml");
         await File.WriteAllTextAsync(

@@ -74,42 +74,38 @@ public sealed class TrainCommandTests
         await using var gateway = await FakeGateway.StartAsync();
         gateway
             .OnJson("POST", "/api/v1/runs", Run(TrainingRunPhase.Queued), 202)
-            .On(
-                "GET",
-                "/api/v1/runs/r1/events",
-                async (context, _) =>
-                {
-                    await FakeGateway.Event(
-                        context,
-                        "update",
-                        Event(1, Run(TrainingRunPhase.Queued) with { QueuePosition = 1 })
-                    );
-                    await FakeGateway.Event(
-                        context,
-                        "update",
-                        Event(
-                            2,
-                            Run(TrainingRunPhase.Running) with
+            .On("GET", "/api/v1/runs/r1/events", async (context, _) =>
+            {
+                await FakeGateway.Event(
+                    context,
+                    "update",
+                    Event(1, Run(TrainingRunPhase.Queued) with { QueuePosition = 1 })
+                );
+                await FakeGateway.Event(
+                    context,
+                    "update",
+                    Event(
+                        2,
+                        Run(TrainingRunPhase.Running) with
+                        {
+                            Attempt = 1,
+                        },
+                        new MetricPoint
+                        {
+                            Step = 10,
+                            Epoch = 1,
+                            Series = "validation",
+                            ElapsedSeconds = 2,
+                            Values = new Dictionary<string, double>
                             {
-                                Attempt = 1,
+                                ["loss"] = 0.5,
+                                ["accuracy"] = 0.8125,
                             },
-                            new MetricPoint
-                            {
-                                Step = 10,
-                                Epoch = 1,
-                                Series = "validation",
-                                ElapsedSeconds = 2,
-                                Values = new Dictionary<string, double>
-                                {
-                                    ["loss"] = 0.5,
-                                    ["accuracy"] = 0.8125,
-                                },
-                            }
-                        )
-                    );
-                    await FakeGateway.Event(context, "end", Succeeded());
-                }
-            );
+                        }
+                    )
+                );
+                await FakeGateway.Event(context, "end", Succeeded());
+            });
 
         var run = await CliRun.Of(
             gateway,
@@ -146,10 +142,8 @@ public sealed class TrainCommandTests
         await using var gateway = await FakeGateway.StartAsync();
         gateway
             .OnJson("POST", "/api/v1/runs", Run(TrainingRunPhase.Queued), 202)
-            .On(
-                "GET",
-                "/api/v1/runs/r1/events",
-                (context, _) => FakeGateway.Event(context, "end", Succeeded())
+            .On("GET", "/api/v1/runs/r1/events", (context, _) =>
+                FakeGateway.Event(context, "end", Succeeded())
             );
 
         var run = await CliRun.Of(
@@ -173,28 +167,23 @@ public sealed class TrainCommandTests
     public async Task A_run_that_fails_exits_1_with_its_error_and_the_workers_last_lines()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/runs/r1/events",
-            (context, _) =>
-                FakeGateway.Event(
-                    context,
-                    "end",
-                    Run(TrainingRunPhase.Failed) with
-                    {
-                        Error = "3 of 3 attempts failed",
-                        Attempts =
-                        [
-                            new AttemptSnapshot
-                            {
-                                Number = 3,
-                                Slot = "silo-1/cpu:0",
-                                LogTail = ["out of memory"],
-                            },
-                        ],
-                    }
-                )
-        );
+        gateway.On("GET", "/api/v1/runs/r1/events", (context, _) => FakeGateway.Event(
+                context,
+                "end",
+                Run(TrainingRunPhase.Failed) with
+                {
+                    Error = "3 of 3 attempts failed",
+                    Attempts =
+                    [
+                        new AttemptSnapshot
+                        {
+                            Number = 3,
+                            Slot = "silo-1/cpu:0",
+                            LogTail = ["out of memory"],
+                        },
+                    ],
+                }
+            ));
 
         var run = await CliRun.Of(gateway, "run", "watch", "r1");
 
@@ -207,20 +196,12 @@ public sealed class TrainCommandTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         using var interrupt = new CancellationTokenSource();
-        gateway.On(
-            "GET",
-            "/api/v1/runs/r1/events",
-            async (context, _) =>
-            {
-                await FakeGateway.Event(context, "update", Event(1, Run(TrainingRunPhase.Running)));
-                await interrupt.CancelAsync();
-                await Task.Delay(
-                    Timeout.InfiniteTimeSpan,
-                    TimeProvider.System,
-                    context.RequestAborted
-                );
-            }
-        );
+        gateway.On("GET", "/api/v1/runs/r1/events", async (context, _) =>
+        {
+            await FakeGateway.Event(context, "update", Event(1, Run(TrainingRunPhase.Running)));
+            await interrupt.CancelAsync();
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
+        });
 
         var run = await CliRun.Of(gateway, "", false, interrupt.Token, "run", "watch", "r1");
 

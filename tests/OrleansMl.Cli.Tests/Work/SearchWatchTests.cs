@@ -26,17 +26,14 @@ public sealed class SearchWatchTests
             },
         };
         var calls = 0;
-        gateway.On(
-            "GET",
-            "/api/v1/work/s",
-            (context, _) =>
-                calls++ == 0
-                    ? context.Response.WriteAsJsonAsync(
-                        search,
-                        ContractsJson.Options,
-                        context.RequestAborted
-                    )
-                    : interrupt.CancelAsync()
+        gateway.On("GET", "/api/v1/work/s", (context, _) =>
+            calls++ == 0
+                ? context.Response.WriteAsJsonAsync(
+                    search,
+                    ContractsJson.Options,
+                    context.RequestAborted
+                )
+                : interrupt.CancelAsync()
         );
 
         var run = await CliRun.Of(gateway, "", false, interrupt.Token, "search", "watch", "s");

@@ -8,10 +8,8 @@ public sealed class UnknownTaskTests
     public async Task An_unknown_task_points_to_the_command_for_training_runs()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/api/v1/work/b/cancel",
-            (context, _) => FakeGateway.Error(context, 404, "not_found", "Task 'b' was not found.")
+        gateway.On("POST", "/api/v1/work/b/cancel", (context, _) =>
+            FakeGateway.Error(context, 404, "not_found", "Task 'b' was not found.")
         );
 
         var run = await CliRun.Of(gateway, "task", "cancel", "b");

@@ -28,15 +28,12 @@ public sealed class WorkCommandTests : IDisposable
         await using var gateway = await FakeGateway.StartAsync();
         gateway.OnJson("POST", "/api/v1/work/tidy", Work(WorkPhase.Queued, 0), 202);
         var calls = 0;
-        gateway.On(
-            "GET",
-            "/api/v1/work/w",
-            (context, _) =>
-                context.Response.WriteAsJsonAsync(
-                    calls++ == 0 ? Work(WorkPhase.Running, 1 << 20) : Work(end, 4 << 20),
-                    ContractsJson.Options,
-                    Cancel
-                )
+        gateway.On("GET", "/api/v1/work/w", (context, _) =>
+            context.Response.WriteAsJsonAsync(
+                calls++ == 0 ? Work(WorkPhase.Running, 1 << 20) : Work(end, 4 << 20),
+                ContractsJson.Options,
+                Cancel
+            )
         );
 
         var run = await CliRun.Of(
@@ -112,16 +109,12 @@ public sealed class WorkCommandTests : IDisposable
     public async Task A_file_is_fetched_whole()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/work/w/files/a%20b.txt",
-            (context, _) =>
-            {
-                context.Response.Headers.ETag =
-                    $"\"{Convert.ToHexStringLower(SHA256.HashData("42"u8))}\"";
-                return context.Response.WriteAsync("42", Cancel);
-            }
-        );
+        gateway.On("GET", "/api/v1/work/w/files/a%20b.txt", (context, _) =>
+        {
+            context.Response.Headers.ETag =
+                $"\"{Convert.ToHexStringLower(SHA256.HashData("42"u8))}\"";
+            return context.Response.WriteAsync("42", Cancel);
+        });
         var target = Path.Combine(_folder, "sum.txt");
 
         var run = await CliRun.Of(gateway, "task", "download", "w", "a b.txt", target);

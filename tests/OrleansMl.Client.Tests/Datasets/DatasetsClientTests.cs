@@ -18,24 +18,20 @@ public sealed class DatasetsClientTests : IDisposable
     public async Task An_import_sends_every_file_and_reports_both_stages()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/api/v1/datasets/iris/import",
-            async (context, _) =>
-            {
-                await FakeGateway.Event(
-                    context,
-                    "progress",
-                    new
-                    {
-                        rows = 150,
-                        bytesRead = 9,
-                        bytesTotal = 9,
-                    }
-                );
-                await FakeGateway.Event(context, "done", new { manifest = Manifest() });
-            }
-        );
+        gateway.On("POST", "/api/v1/datasets/iris/import", async (context, _) =>
+        {
+            await FakeGateway.Event(
+                context,
+                "progress",
+                new
+                {
+                    rows = 150,
+                    bytesRead = 9,
+                    bytesTotal = 9,
+                }
+            );
+            await FakeGateway.Event(context, "done", new { manifest = Manifest() });
+        });
         using var client = Client(gateway, new ManualClock());
         var reports = new Reports();
 
@@ -61,29 +57,25 @@ public sealed class DatasetsClientTests : IDisposable
     public async Task An_interrupted_import_restarts_with_the_same_command_id()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/api/v1/datasets/iris/import",
-            async (context, count) =>
+        gateway.On("POST", "/api/v1/datasets/iris/import", async (context, count) =>
+        {
+            if (count == 1)
             {
-                if (count == 1)
-                {
-                    await FakeGateway.Event(
-                        context,
-                        "progress",
-                        new
-                        {
-                            rows = 1,
-                            bytesRead = 1,
-                            bytesTotal = 8,
-                        }
-                    );
-                    context.Abort();
-                    return;
-                }
-                await FakeGateway.Event(context, "done", new { manifest = Manifest() });
+                await FakeGateway.Event(
+                    context,
+                    "progress",
+                    new
+                    {
+                        rows = 1,
+                        bytesRead = 1,
+                        bytesTotal = 8,
+                    }
+                );
+                context.Abort();
+                return;
             }
-        );
+            await FakeGateway.Event(context, "done", new { manifest = Manifest() });
+        });
         var clock = new ManualClock();
         using var client = Client(gateway, clock);
 
@@ -104,19 +96,16 @@ public sealed class DatasetsClientTests : IDisposable
     public async Task Invalid_data_ends_the_import()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/api/v1/datasets/iris/import",
-            (context, _) =>
-                FakeGateway.Event(
-                    context,
-                    "error",
-                    new ApiError
-                    {
-                        Error = "a.csv, line 2: 3 fields, expected 2",
-                        Code = "invalid_input",
-                    }
-                )
+        gateway.On("POST", "/api/v1/datasets/iris/import", (context, _) =>
+            FakeGateway.Event(
+                context,
+                "error",
+                new ApiError
+                {
+                    Error = "a.csv, line 2: 3 fields, expected 2",
+                    Code = "invalid_input",
+                }
+            )
         );
         using var client = Client(gateway, new ManualClock());
 

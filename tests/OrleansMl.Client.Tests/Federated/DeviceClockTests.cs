@@ -14,17 +14,13 @@ public sealed class DeviceClockTests
         await using var rounds = await FakeRounds.StartAsync();
         // A proxy may send a date instead of seconds.
         var now = new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
-        rounds.Gateway.On(
-            "POST",
-            "/fl/v1/check-in",
-            (context, _) =>
-            {
-                context.Response.Headers.Date = now.ToString("R", CultureInfo.InvariantCulture);
-                context.Response.Headers.RetryAfter = now.AddSeconds(90)
-                    .ToString("R", CultureInfo.InvariantCulture);
-                return FakeGateway.Error(context, 503, "unavailable", "the silo leaves");
-            }
-        );
+        rounds.Gateway.On("POST", "/fl/v1/check-in", (context, _) =>
+        {
+            context.Response.Headers.Date = now.ToString("R", CultureInfo.InvariantCulture);
+            context.Response.Headers.RetryAfter = now.AddSeconds(90)
+                .ToString("R", CultureInfo.InvariantCulture);
+            return FakeGateway.Error(context, 503, "unavailable", "the silo leaves");
+        });
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions
             {

@@ -275,23 +275,18 @@ public sealed class DeviceSessionTests
     public async Task An_expired_token_is_renewed_with_the_secret()
     {
         await using var rounds = await FakeRounds.StartAsync();
-        rounds.Gateway.On(
-            "POST",
-            "/fl/v1/check-in",
-            (context, count) =>
-                count == 1
-                    ? FakeGateway.Json(
-                        context,
-                        new
-                        {
-                            error = "it ran out",
-                            code = "unauthorized",
-                            reason = "expired",
-                        },
-                        401
-                    )
-                    : rounds.OfferAsync(context)
-        );
+        rounds.Gateway.On("POST", "/fl/v1/check-in", (context, count) => count == 1
+                ? FakeGateway.Json(
+                    context,
+                    new
+                    {
+                        error = "it ran out",
+                        code = "unauthorized",
+                        reason = "expired",
+                    },
+                    401
+                )
+                : rounds.OfferAsync(context));
         using var client = Client(rounds);
         var session = await client.Federated.OpenDeviceAsync(
             new() { EnrolmentToken = "omle_x" },
@@ -333,11 +328,8 @@ public sealed class DeviceSessionTests
     public async Task Weights_that_are_not_the_announced_ones_are_rejected()
     {
         await using var rounds = await FakeRounds.StartAsync();
-        rounds.Gateway.On(
-            "GET",
-            "/fl/v1/tasks/t1/weights",
-            (context, _) =>
-                context.Response.Body.WriteAsync(new byte[100], context.RequestAborted).AsTask()
+        rounds.Gateway.On("GET", "/fl/v1/tasks/t1/weights", (context, _) =>
+            context.Response.Body.WriteAsync(new byte[100], context.RequestAborted).AsTask()
         );
         using var client = Client(rounds);
         var session = await client.Federated.OpenDeviceAsync(cancellationToken: Token);
@@ -353,22 +345,18 @@ public sealed class DeviceSessionTests
     public async Task A_device_returns_at_the_time_that_the_server_specified()
     {
         await using var rounds = await FakeRounds.StartAsync();
-        rounds.Gateway.On(
-            "POST",
-            "/fl/v1/check-in",
-            (context, count) =>
-            {
-                if (count == 3)
-                    return rounds.OfferAsync(context);
-                if (count == 2)
-                    return FakeGateway.Json(
-                        context,
-                        new CheckInResponse { RetryAfterSeconds = 47, Reason = "no round is open" }
-                    );
-                context.Response.Headers.RetryAfter = "7";
-                return FakeGateway.Error(context, 503, "unavailable", "the silo leaves");
-            }
-        );
+        rounds.Gateway.On("POST", "/fl/v1/check-in", (context, count) =>
+        {
+            if (count == 3)
+                return rounds.OfferAsync(context);
+            if (count == 2)
+                return FakeGateway.Json(
+                    context,
+                    new CheckInResponse { RetryAfterSeconds = 47, Reason = "no round is open" }
+                );
+            context.Response.Headers.RetryAfter = "7";
+            return FakeGateway.Error(context, 503, "unavailable", "the silo leaves");
+        });
         var clock = new ManualClock();
         using var client = Client(rounds, clock);
         var session = await client.Federated.OpenDeviceAsync(cancellationToken: Token);

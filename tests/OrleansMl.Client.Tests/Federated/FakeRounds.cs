@@ -73,10 +73,8 @@ internal sealed class FakeRounds : IAsyncDisposable
     {
         var rounds = new FakeRounds(await FakeGateway.StartAsync());
         rounds
-            .Gateway.On(
-                "POST",
-                "/fl/v1/devices",
-                (context, count) => FakeGateway.Json(context, Registered($"omld_{count}"))
+            .Gateway.On("POST", "/fl/v1/devices", (context, count) =>
+                FakeGateway.Json(context, Registered($"omld_{count}"))
             )
             .On("POST", "/fl/v1/check-in", (context, _) => rounds.OfferAsync(context))
             .On("GET", "/fl/v1/tasks/t1/weights", (context, _) => rounds.SendWeightsAsync(context))

@@ -42,17 +42,14 @@ internal sealed class SecureRounds : IAsyncDisposable
         var plan = rounds.Plan with { Secure = new SecureSpec() };
         var secure = new SecureRounds(rounds, change?.Invoke(plan) ?? plan, devices);
         rounds
-            .Gateway.On(
-                "POST",
-                "/fl/v1/devices",
-                (context, count) =>
-                    FakeGateway.Json(
-                        context,
-                        FakeRounds.Registered($"omld_{count}") with
-                        {
-                            Device = count,
-                        }
-                    )
+            .Gateway.On("POST", "/fl/v1/devices", (context, count) =>
+                FakeGateway.Json(
+                    context,
+                    FakeRounds.Registered($"omld_{count}") with
+                    {
+                        Device = count,
+                    }
+                )
             )
             .On("POST", "/fl/v1/check-in", (context, _) => rounds.OfferAsync(context, 1, Group))
             .On("PUT", $"{Root}/update", (context, _) => secure.TakeUpdateAsync(context));

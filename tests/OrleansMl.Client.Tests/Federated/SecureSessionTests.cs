@@ -34,19 +34,13 @@ public sealed class SecureSessionTests
     [Fact]
     public async Task With_a_random_mask_only_the_sampled_positions_are_sent()
     {
-        await using var rounds = await SecureRounds.StartAsync(
-            Devices,
-            plan =>
-                plan with
-                {
-                    Update = new DeviceEncoding
+        await using var rounds = await SecureRounds.StartAsync(Devices, plan => plan with { Update =
+                    new DeviceEncoding
                     {
                         Encoding = UpdateEncoding.RandomMask,
                         Share = 0.5,
                         Seed = 5,
-                    },
-                }
-        );
+                    } });
 
         await TakePartAsync(rounds, Devices);
 
@@ -60,13 +54,11 @@ public sealed class SecureSessionTests
     public async Task With_privacy_all_updates_have_equal_weight_and_add_their_part_of_the_noise()
     {
         const double Noise = 2;
-        await using var rounds = await SecureRounds.StartAsync(
-            Devices,
-            plan =>
-                plan with
-                {
-                    Privacy = new DevicePrivacy { Clip = 0.5, Noise = Noise },
-                }
+        await using var rounds = await SecureRounds.StartAsync(Devices, plan =>
+            plan with
+            {
+                Privacy = new DevicePrivacy { Clip = 0.5, Noise = Noise },
+            }
         );
 
         await TakePartAsync(rounds, Devices);
@@ -87,14 +79,11 @@ public sealed class SecureSessionTests
 
         var outcomes = await TakePartAsync(rounds, Devices);
 
-        Assert.All(
-            outcomes,
-            outcome =>
-            {
-                Assert.Equal(RoundOutcome.Unsafe, outcome.Refusal);
-                Assert.Contains("This device will not reveal its secret shares", outcome.Reason);
-            }
-        );
+        Assert.All(outcomes, outcome =>
+        {
+            Assert.Equal(RoundOutcome.Unsafe, outcome.Refusal);
+            Assert.Contains("This device will not reveal its secret shares", outcome.Reason);
+        });
     }
 
     [Fact]

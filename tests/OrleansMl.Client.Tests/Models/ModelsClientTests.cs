@@ -35,15 +35,11 @@ public sealed class ModelsClientTests : IDisposable
     public async Task A_download_with_the_wrong_hash_leaves_no_file()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            OnnxPath,
-            async (context, _) =>
-            {
-                context.Response.Headers.ETag = $"\"{ArtifactId.Of("other"u8)}\"";
-                await context.Response.WriteAsync("an onnx file", Token);
-            }
-        );
+        gateway.On("GET", OnnxPath, async (context, _) =>
+        {
+            context.Response.Headers.ETag = $"\"{ArtifactId.Of("other"u8)}\"";
+            await context.Response.WriteAsync("an onnx file", Token);
+        });
         using var client = Client(gateway, new ManualClock());
 
         var error = await Assert.ThrowsAsync<OrleansMlException>(() =>
@@ -66,16 +62,12 @@ public sealed class ModelsClientTests : IDisposable
         var content = new byte[100_000];
         new Random(5).NextBytes(content);
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            OnnxPath,
-            async (context, count) =>
-            {
-                await Send(context, content, count == 1 ? 40_000 : content.Length);
-                if (count == 1)
-                    context.Abort();
-            }
-        );
+        gateway.On("GET", OnnxPath, async (context, count) =>
+        {
+            await Send(context, content, count == 1 ? 40_000 : content.Length);
+            if (count == 1)
+                context.Abort();
+        });
         var clock = new ManualClock();
         using var client = Client(gateway, clock);
         var path = Path.Combine(_folder, "m.onnx");
@@ -91,10 +83,8 @@ public sealed class ModelsClientTests : IDisposable
     public async Task An_alias_move_carries_its_expectation_and_a_command_id()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "PUT",
-            "/api/v1/models/m/aliases/champion",
-            (context, _) => FakeGateway.Error(context, 409, "conflict", "champion points at 5")
+        gateway.On("PUT", "/api/v1/models/m/aliases/champion", (context, _) =>
+            FakeGateway.Error(context, 409, "conflict", "champion points at 5")
         );
         using var client = Client(gateway, new ManualClock());
 

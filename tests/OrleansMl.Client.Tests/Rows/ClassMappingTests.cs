@@ -26,13 +26,10 @@ public sealed class ClassMappingTests
             """{"__key":"tdjcnhfmnhbbbmps","Price":8,"CustomerId":"7","Seller":"3","Product":"5","Paid":1,"To_Country":"NO","To_Box_Id":"2","Window":5400,"Took":null,"Flags":[1,0],"Seconds":60}""",
             Encoding.UTF8.GetString(columns.Write(new Order()).Span)
         );
-        Assert.All(
-            ["Number", "Customer", "SoldBy", "Lines", "Draft", "Scratch", "Half"],
-            name =>
-                Assert.Contains(
-                    columns.Notes,
-                    note => note.StartsWith($"Order.{name} is left out", StringComparison.Ordinal)
-                )
+        Assert.All(["Number", "Customer", "SoldBy", "Lines", "Draft", "Scratch", "Half"], name =>
+            Assert.Contains(columns.Notes, note =>
+                note.StartsWith($"Order.{name} is left out", StringComparison.Ordinal)
+            )
         );
     }
 
@@ -91,16 +88,13 @@ public sealed class ClassMappingTests
 
     private static ModelDescription Model(ColumnKind? kind, params string[] names)
     {
-        var tensors = Array.ConvertAll(
-            names,
-            name => new TensorSignature
-            {
-                Name = name,
-                Datatype = "FP32",
-                Shape = [-1, 1],
-                Kind = kind,
-            }
-        );
+        var tensors = Array.ConvertAll(names, name => new TensorSignature
+        {
+            Name = name,
+            Datatype = "FP32",
+            Shape = [-1, 1],
+            Kind = kind,
+        });
         return new()
         {
             Model = "fare",

@@ -20,10 +20,8 @@ public sealed class BinaryTensorsTests
             {"name":"n","datatype":"INT64","shape":[1],"data":[7]},
             {"name":"z","datatype":"FP32","shape":[1],"parameters":{"binary_data_size":4}}]}
             """;
-        gateway.On(
-            "POST",
-            "/v2/models/m/infer",
-            (context, _) => Answer(context, json, json.Length, 1.5f, float.NaN, -2f)
+        gateway.On("POST", "/v2/models/m/infer", (context, _) =>
+            Answer(context, json, json.Length, 1.5f, float.NaN, -2f)
         );
         using var client = Client(gateway);
 
@@ -84,10 +82,8 @@ public sealed class BinaryTensorsTests
         var json = """
             {"model_name":"m","model_version":"3","outputs":[{"name":"y","datatype":"FP32","shape":[9],"parameters":{"binary_data_size":36}}]}
             """;
-        gateway.On(
-            "POST",
-            "/v2/models/m/infer",
-            (context, _) => Answer(context, json, json.Length, 1f)
+        gateway.On("POST", "/v2/models/m/infer", (context, _) =>
+            Answer(context, json, json.Length, 1f)
         );
         using var client = Client(gateway);
 

@@ -37,15 +37,11 @@ public sealed class HedgingTests
         var budget = new HedgingBudget(0.5, burst: 100);
         var taken = 0;
 
-        Parallel.For(
-            0,
-            10_000,
-            _ =>
-            {
-                if (budget.TryTake())
-                    Interlocked.Increment(ref taken);
-            }
-        );
+        Parallel.For(0, 10_000, _ =>
+        {
+            if (budget.TryTake())
+                Interlocked.Increment(ref taken);
+        });
 
         Assert.Equal(100, taken);
     }

@@ -19,11 +19,8 @@ public sealed class InferenceClientTests
     public async Task Tensors_of_every_type_round_trip_in_binary()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/v2/models/m/versions/3/infer",
-            (context, _) =>
-                InferenceProtocol.AnswerAsync(context, InferenceProtocol.Inputs(context))
+        gateway.On("POST", "/v2/models/m/versions/3/infer", (context, _) =>
+            InferenceProtocol.AnswerAsync(context, InferenceProtocol.Inputs(context))
         );
         using var client = Client(new ManualClock(), gateway.Address);
         InferenceTensor[] inputs =
@@ -71,17 +68,13 @@ public sealed class InferenceClientTests
     public async Task A_busy_server_is_retried_after_its_Retry_After_with_the_remaining_time()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/v2/models/m/infer",
-            (context, count) =>
-            {
-                if (count > 1)
-                    return InferenceProtocol.ScoreAsync(context, 1);
-                context.Response.Headers.RetryAfter = "7";
-                return FakeGateway.Error(context, 503, "unavailable", "loading");
-            }
-        );
+        gateway.On("POST", "/v2/models/m/infer", (context, count) =>
+        {
+            if (count > 1)
+                return InferenceProtocol.ScoreAsync(context, 1);
+            context.Response.Headers.RetryAfter = "7";
+            return FakeGateway.Error(context, 503, "unavailable", "loading");
+        });
         var clock = new ManualClock();
         using var client = Client(clock, gateway.Address);
 
@@ -105,15 +98,11 @@ public sealed class InferenceClientTests
     public async Task A_wait_longer_than_the_timeout_fails_immediately_with_the_servers_message()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/v2/models/m/infer",
-            (context, _) =>
-            {
-                context.Response.Headers.RetryAfter = "3600";
-                return FakeGateway.Error(context, 429, "overloaded", "the quota is used up");
-            }
-        );
+        gateway.On("POST", "/v2/models/m/infer", (context, _) =>
+        {
+            context.Response.Headers.RetryAfter = "3600";
+            return FakeGateway.Error(context, 429, "overloaded", "the quota is used up");
+        });
         using var client = Client(new ManualClock(), gateway.Address);
 
         var error = await Assert.ThrowsAsync<OrleansMlException>(() => AskAsync(client));
@@ -128,10 +117,8 @@ public sealed class InferenceClientTests
     public async Task A_rejection_is_not_repeated()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/v2/models/m/infer",
-            (context, _) => FakeGateway.Error(context, 400, "invalid_input", "no input 'x'")
+        gateway.On("POST", "/v2/models/m/infer", (context, _) =>
+            FakeGateway.Error(context, 400, "invalid_input", "no input 'x'")
         );
         using var client = Client(new ManualClock(), gateway.Address);
 
@@ -145,15 +132,8 @@ public sealed class InferenceClientTests
     public async Task A_truncated_response_is_retried_immediately_on_another_endpoint()
     {
         await using var dying = await FakeGateway.StartAsync();
-        dying.On(
-            "POST",
-            "/v2/models/m/infer",
-            (context, _) =>
-                InferenceProtocol.AnswerAsync(
-                    context,
-                    [TensorData.Float32("y", [1f, 2f], 2)],
-                    cut: 4
-                )
+        dying.On("POST", "/v2/models/m/infer", (context, _) =>
+            InferenceProtocol.AnswerAsync(context, [TensorData.Float32("y", [1f, 2f], 2)], cut: 4)
         );
         await using var healthy = await InferenceProtocol.ScoringAsync(2);
         // The clock is frozen, so any backoff would hang.
@@ -168,15 +148,11 @@ public sealed class InferenceClientTests
     public async Task A_sequence_request_that_may_have_been_applied_is_not_retried()
     {
         await using var dying = await FakeGateway.StartAsync();
-        dying.On(
-            "POST",
-            "/v2/models/m/infer",
-            (context, _) =>
-            {
-                context.Abort();
-                return Task.CompletedTask;
-            }
-        );
+        dying.On("POST", "/v2/models/m/infer", (context, _) =>
+        {
+            context.Abort();
+            return Task.CompletedTask;
+        });
         using var client = Client(new ManualClock(), dying.Address);
 
         var error = await Assert.ThrowsAsync<OrleansMlException>(() => AskAsync(client, "s"));
@@ -190,15 +166,11 @@ public sealed class InferenceClientTests
     public async Task A_request_of_a_sequence_with_an_id_is_repeated_since_it_is_applied_once()
     {
         await using var dying = await FakeGateway.StartAsync();
-        dying.On(
-            "POST",
-            "/v2/models/m/infer",
-            (context, _) =>
-            {
-                context.Abort();
-                return Task.CompletedTask;
-            }
-        );
+        dying.On("POST", "/v2/models/m/infer", (context, _) =>
+        {
+            context.Abort();
+            return Task.CompletedTask;
+        });
         await using var healthy = await InferenceProtocol.ScoringAsync(2);
         using var client = Client(new ManualClock(), dying.Address, healthy.Address);
 
@@ -290,17 +262,13 @@ public sealed class InferenceClientTests
     {
         await using var dying = await FakeGateway.StartAsync();
         var answers = false;
-        dying.On(
-            "POST",
-            "/v2/models/m/infer",
-            (context, _) =>
-            {
-                if (answers)
-                    return InferenceProtocol.ScoreAsync(context, 1);
-                context.Abort();
-                return Task.CompletedTask;
-            }
-        );
+        dying.On("POST", "/v2/models/m/infer", (context, _) =>
+        {
+            if (answers)
+                return InferenceProtocol.ScoreAsync(context, 1);
+            context.Abort();
+            return Task.CompletedTask;
+        });
         await using var healthy = await InferenceProtocol.ScoringAsync(2);
         var clock = new ManualClock();
         using var client = Client(clock, dying.Address, healthy.Address);
@@ -356,15 +324,11 @@ public sealed class InferenceClientTests
     public async Task An_invalid_response_is_detected(string header, string value)
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/v2/models/m/infer",
-            async (context, _) =>
-            {
-                context.Response.Headers[header] = value;
-                await context.Response.WriteAsync("{ }    ", Token);
-            }
-        );
+        gateway.On("POST", "/v2/models/m/infer", async (context, _) =>
+        {
+            context.Response.Headers[header] = value;
+            await context.Response.WriteAsync("{ }    ", Token);
+        });
         using var client = Client(new ManualClock(), gateway.Address);
 
         var error = await Assert.ThrowsAsync<OrleansMlException>(() => AskAsync(client));
@@ -441,21 +405,12 @@ public sealed class InferenceClientTests
         FakeGateway gateway,
         TaskCompletionSource arrived,
         TaskCompletionSource cancelled
-    ) =>
-        gateway.On(
-            "POST",
-            "/v2/models/m/infer",
-            async (context, _) =>
-            {
-                context.RequestAborted.Register(() => cancelled.TrySetResult());
-                arrived.TrySetResult();
-                await Task.Delay(
-                    Timeout.InfiniteTimeSpan,
-                    TimeProvider.System,
-                    context.RequestAborted
-                );
-            }
-        );
+    ) => gateway.On("POST", "/v2/models/m/infer", async (context, _) =>
+        {
+            context.RequestAborted.Register(() => cancelled.TrySetResult());
+            arrived.TrySetResult();
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
+        });
 
     private static Action<OrleansMlClientOptions> Hedged() =>
         options => options.Hedging = new HedgingOptions { Delay = TimeSpan.FromMilliseconds(30) };

@@ -87,27 +87,23 @@ public sealed class ModelClientTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         Registry(gateway, 1, Images(["a", "b"]));
-        gateway.On(
-            "POST",
-            "/v2/models/fashion/infer",
-            (context, count) =>
+        gateway.On("POST", "/v2/models/fashion/infer", (context, count) =>
+        {
+            if (count == 1)
             {
-                if (count == 1)
-                {
-                    Registry(gateway, 2, Images(["a", "b"], "pixels"));
-                    return FakeGateway.Error(
-                        context,
-                        400,
-                        "invalid_input",
-                        "no input 'image', expected 'pixels'"
-                    );
-                }
-                return FakeGateway.Json(
+                Registry(gateway, 2, Images(["a", "b"], "pixels"));
+                return FakeGateway.Error(
                     context,
-                    Answer(2, Tensor("label", "BYTES", [1], new[] { "a" }))
+                    400,
+                    "invalid_input",
+                    "no input 'image', expected 'pixels'"
                 );
             }
-        );
+            return FakeGateway.Json(
+                context,
+                Answer(2, Tensor("label", "BYTES", [1], new[] { "a" }))
+            );
+        });
         using var client = new OrleansMlClient($"{gateway.Address}");
 
         var answer = await client.Model("fashion").PredictAsync(ImageBatch.Of(new byte[4]), Token);

@@ -16,15 +16,11 @@ public sealed class RunsClientTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         var clock = new ManualClock();
-        gateway.On(
-            "POST",
-            "/api/v1/runs",
-            (context, _) =>
-            {
-                clock.Advance(TimeSpan.FromMinutes(10));
-                return FakeGateway.Json(context, Run(TrainingRunPhase.Queued));
-            }
-        );
+        gateway.On("POST", "/api/v1/runs", (context, _) =>
+        {
+            clock.Advance(TimeSpan.FromMinutes(10));
+            return FakeGateway.Json(context, Run(TrainingRunPhase.Queued));
+        });
         using var client = Client(clock, gateway);
 
         var run = await client.Runs.SubmitAsync("{ model: m, features: [weather] }", RunId, Token);
@@ -38,24 +34,20 @@ public sealed class RunsClientTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         var second = new TaskCompletionSource();
-        gateway.On(
-            "GET",
-            "/api/v1/runs/r1/events",
-            async (context, count) =>
+        gateway.On("GET", "/api/v1/runs/r1/events", async (context, count) =>
+        {
+            if (count == 1)
             {
-                if (count == 1)
-                {
-                    await FakeGateway.Event(context, "update", Update(1), "a");
-                    await FakeGateway.Event(context, "update", Update(2), "b");
-                    // What was sent before an abort may be lost with it.
-                    await second.Task;
-                    context.Abort();
-                    return;
-                }
-                await FakeGateway.Event(context, "update", Update(3), "c");
-                await FakeGateway.Event(context, "end", Run(TrainingRunPhase.Succeeded));
+                await FakeGateway.Event(context, "update", Update(1), "a");
+                await FakeGateway.Event(context, "update", Update(2), "b");
+                // What was sent before an abort may be lost with it.
+                await second.Task;
+                context.Abort();
+                return;
             }
-        );
+            await FakeGateway.Event(context, "update", Update(3), "c");
+            await FakeGateway.Event(context, "end", Run(TrainingRunPhase.Succeeded));
+        });
         var clock = new ManualClock();
         using var client = Client(clock, gateway);
 
@@ -84,24 +76,16 @@ public sealed class RunsClientTests
     public async Task A_silent_stream_is_opened_again()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/runs/r1/events",
-            async (context, count) =>
+        gateway.On("GET", "/api/v1/runs/r1/events", async (context, count) =>
+        {
+            if (count > 1)
             {
-                if (count > 1)
-                {
-                    await FakeGateway.Event(context, "end", Run(TrainingRunPhase.Cancelled));
-                    return;
-                }
-                await FakeGateway.Event(context, "update", Update(1), "a");
-                await Task.Delay(
-                    Timeout.InfiniteTimeSpan,
-                    TimeProvider.System,
-                    context.RequestAborted
-                );
+                await FakeGateway.Event(context, "end", Run(TrainingRunPhase.Cancelled));
+                return;
             }
-        );
+            await FakeGateway.Event(context, "update", Update(1), "a");
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
+        });
         var clock = new ManualClock();
         using var client = Client(clock, gateway);
 
@@ -122,15 +106,12 @@ public sealed class RunsClientTests
     public async Task A_stream_that_breaks_repeatedly_without_new_events_is_abandoned()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/runs/r1/events",
-            (context, _) =>
-                FakeGateway.Event(
-                    context,
-                    "error",
-                    new ApiError { Error = "the silo leaves", Code = "unavailable" }
-                )
+        gateway.On("GET", "/api/v1/runs/r1/events", (context, _) =>
+            FakeGateway.Event(
+                context,
+                "error",
+                new ApiError { Error = "the silo leaves", Code = "unavailable" }
+            )
         );
         var clock = new ManualClock();
         using var client = Client(clock, gateway, maxRetries: 2);
@@ -149,13 +130,10 @@ public sealed class RunsClientTests
     public async Task A_submission_keeps_its_id_across_retries()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "POST",
-            "/api/v1/runs",
-            (context, count) =>
-                count == 1
-                    ? FakeGateway.Error(context, 503, "timeout", "no answer in time")
-                    : FakeGateway.Json(context, Run(TrainingRunPhase.Queued), 202)
+        gateway.On("POST", "/api/v1/runs", (context, count) =>
+            count == 1
+                ? FakeGateway.Error(context, 503, "timeout", "no answer in time")
+                : FakeGateway.Json(context, Run(TrainingRunPhase.Queued), 202)
         );
         var clock = new ManualClock();
         using var client = Client(clock, gateway);
@@ -176,21 +154,16 @@ public sealed class RunsClientTests
     public async Task A_list_is_read_page_by_page_up_to_its_limit()
     {
         await using var gateway = await FakeGateway.StartAsync();
-        gateway.On(
-            "GET",
-            "/api/v1/runs",
-            (context, count) =>
-                FakeGateway.Json(
-                    context,
-                    new
-                    {
-                        items = new[] { Item($"p{count}-a"), Item($"p{count}-b") },
-                        offset = (count - 1) * 2,
-                        limit = 2,
-                        next = count < 3 ? (int?)(count * 2) : null,
-                    }
-                )
-        );
+        gateway.On("GET", "/api/v1/runs", (context, count) => FakeGateway.Json(
+                context,
+                new
+                {
+                    items = new[] { Item($"p{count}-a"), Item($"p{count}-b") },
+                    offset = (count - 1) * 2,
+                    limit = 2,
+                    next = count < 3 ? (int?)(count * 2) : null,
+                }
+            ));
         using var client = Client(new ManualClock(), gateway);
 
         var all = await client

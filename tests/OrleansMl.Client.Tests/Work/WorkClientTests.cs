@@ -13,24 +13,20 @@ public sealed class WorkClientTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         var (asked, over) = (new TaskCompletionSource(), new TaskCompletionSource());
-        gateway.On(
-            "GET",
-            "/api/v1/work/w",
-            async (context, _) =>
+        gateway.On("GET", "/api/v1/work/w", async (context, _) =>
+        {
+            var waits = context.Request.QueryString.HasValue;
+            if (waits)
             {
-                var waits = context.Request.QueryString.HasValue;
-                if (waits)
-                {
-                    asked.SetResult();
-                    await over.Task;
-                }
-                await context.Response.WriteAsJsonAsync(
-                    Work(waits ? WorkPhase.Succeeded : WorkPhase.Running),
-                    ContractsJson.Options,
-                    Cancel
-                );
+                asked.SetResult();
+                await over.Task;
             }
-        );
+            await context.Response.WriteAsJsonAsync(
+                Work(waits ? WorkPhase.Succeeded : WorkPhase.Running),
+                ContractsJson.Options,
+                Cancel
+            );
+        });
         var clock = new ManualClock();
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions

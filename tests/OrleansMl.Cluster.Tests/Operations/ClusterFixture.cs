@@ -178,9 +178,8 @@ public sealed class ClusterFixture : IAsyncLifetime
 
     /// <summary>The long run, undisturbed.</summary>
     public async Task<TrainingRunSnapshot> LongUndisturbedAsync() =>
-        _longUndisturbed ??= await WatchAsync(
-            await SubmitLongAsync("undisturbed-long"),
-            snapshot => snapshot.EndedAt is not null
+        _longUndisturbed ??= await WatchAsync(await SubmitLongAsync("undisturbed-long"), snapshot =>
+            snapshot.EndedAt is not null
         );
 
     private async Task<TrainingRunId> SubmitAsync(string id, int epochs)
@@ -217,14 +216,12 @@ public sealed class ClusterFixture : IAsyncLifetime
         int after = 0,
         int checkpoints = 1
     ) =>
-        WatchAsync(
-            run,
-            snapshot =>
-                snapshot.Phase == TrainingRunPhase.Running
-                && snapshot.Attempt > after
-                && snapshot.Checkpoints.Count > 0
-                && snapshot.Checkpoints[^1].Step
-                    >= snapshot.Attempts[^1].FromStep + (checkpoints * CheckpointSteps)
+        WatchAsync(run, snapshot =>
+            snapshot.Phase == TrainingRunPhase.Running
+            && snapshot.Attempt > after
+            && snapshot.Checkpoints.Count > 0
+            && snapshot.Checkpoints[^1].Step
+                >= snapshot.Attempts[^1].FromStep + (checkpoints * CheckpointSteps)
         );
 
     /// <summary>Polls the cluster's status until the silo is declared dead.</summary>

@@ -22,8 +22,7 @@ internal sealed class ConsoleTabs : IAsyncDisposable
 
     public static async Task<ConsoleTabs> StartAsync(CancellationToken cancellationToken)
     {
-        var program =
-            Programs.FirstOrDefault(File.Exists)
+        var program = Programs.FirstOrDefault(File.Exists)
             ?? throw new InvalidOperationException(
                 $"Chromium is missing: looked for {string.Join(", ", Programs)}. Install Debian's package chromium-headless-shell."
             );

@@ -83,9 +83,8 @@ public sealed class DisturbanceSoakTests(ClusterFixture cluster, ITestOutputHelp
     // Two versions that share the calls, alerts that are raised in every window, and a job every two minutes.
     private async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        await cluster.WatchAsync(
-            await cluster.SubmitAsync("second-version"),
-            run => run.Phase == TrainingRunPhase.Succeeded
+        await cluster.WatchAsync(await cluster.SubmitAsync("second-version"), run =>
+            run.Phase == TrainingRunPhase.Succeeded
         );
         await cluster.Client.Models.SetServingAsync(
             ClusterFixture.Model,

@@ -18,9 +18,8 @@ public sealed class LostDatabaseTests(ClusterFixture cluster, ITestOutputHelper 
         var queued = new List<TrainingRunId>();
         for (var i = 0; i < 2; i++)
             queued.Add(await cluster.SubmitAsync($"acknowledged-{i}"));
-        await cluster.WatchAsync(
-            run,
-            snapshot => snapshot.Phase == TrainingRunPhase.Running && snapshot.Checkpoints.Count > 0
+        await cluster.WatchAsync(run, snapshot =>
+            snapshot.Phase == TrainingRunPhase.Running && snapshot.Checkpoints.Count > 0
         );
         await using var predictions = CallStream.Predict(
             cluster.Client,

@@ -110,9 +110,8 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         var rolledBack = ClusterFixture.SiloOf(await client.Runs.GetAsync(run, cancellationToken));
         await ReplaceAsync(rolledBack, previous, cancellationToken);
         var mixed = await client.StatusAsync(cancellationToken);
-        Assert.Single(
-            mixed.Silos,
-            silo => silo.Status == "Active" && silo.Version == previousVersion
+        Assert.Single(mixed.Silos, silo =>
+            silo.Status == "Active" && silo.Version == previousVersion
         );
         var lateRun = await cluster.SubmitAsync("after-rollback");
         foreach (var silo in Silos.Where(silo => silo != rolledBack))

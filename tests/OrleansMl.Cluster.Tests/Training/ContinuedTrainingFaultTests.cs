@@ -22,9 +22,8 @@ public sealed class ContinuedTrainingFaultTests(ClusterFixture cluster, ITestOut
         var seen = await cluster.WatchAsync(run, snapshot => snapshot.Checkpoints.Count > 0);
         output.WriteLine($"killed at event {seen.Progress?.Step}");
         await cluster.Script.RunAsync("kill", ClusterFixture.SiloOf(seen));
-        await cluster.WatchAsync(
-            run,
-            snapshot => snapshot is { Attempt: 2, Phase: TrainingRunPhase.Running }
+        await cluster.WatchAsync(run, snapshot =>
+            snapshot is { Attempt: 2, Phase: TrainingRunPhase.Running }
         );
         // However fast the machine, there was something left to learn.
         await PublishAsync(random, Events / 2);
@@ -62,9 +61,8 @@ public sealed class ContinuedTrainingFaultTests(ClusterFixture cluster, ITestOut
                 StringComparison.Ordinal
             )
         );
-        var seen = await cluster.WatchAsync(
-            run,
-            snapshot => snapshot.Phase == TrainingRunPhase.Running && snapshot.Progress?.Step > 300
+        var seen = await cluster.WatchAsync(run, snapshot =>
+            snapshot.Phase == TrainingRunPhase.Running && snapshot.Progress?.Step > 300
         );
         var leader = ClusterFixture.SiloOf(seen);
         output.WriteLine($"the leader {leader} is killed at step {seen.Progress?.Step}");

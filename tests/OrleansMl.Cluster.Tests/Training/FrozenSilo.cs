@@ -26,10 +26,8 @@ internal sealed class FrozenSilo(ClusterFixture cluster, ITestOutputHelper outpu
         TrainingRunSnapshot taken;
         try
         {
-            taken = await cluster.WatchAsync(
-                run,
-                snapshot =>
-                    snapshot.Phase == TrainingRunPhase.Running && snapshot.Attempt > before.Attempt
+            taken = await cluster.WatchAsync(run, snapshot =>
+                snapshot.Phase == TrainingRunPhase.Running && snapshot.Attempt > before.Attempt
             );
             // Past the lease it may still come back as a member; only a silo that the others declared dead has to end.
             await cluster.DeclaredDeadAsync(silo);

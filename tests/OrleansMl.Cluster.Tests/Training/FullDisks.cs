@@ -44,10 +44,8 @@ internal sealed class FullDisks : IAsyncDisposable
         var filled = TimeProvider.System.GetTimestamp();
         _disks[silo].Fill();
 
-        var moved = await _cluster.WatchAsync(
-            run,
-            snapshot =>
-                snapshot.Phase == TrainingRunPhase.Running && snapshot.Attempt > seen.Attempt
+        var moved = await _cluster.WatchAsync(run, snapshot =>
+            snapshot.Phase == TrainingRunPhase.Running && snapshot.Attempt > seen.Attempt
         );
         _output.WriteLine(
             $"on {ClusterFixture.SiloOf(moved)} {TimeProvider.System.GetElapsedTime(filled).TotalSeconds:F1} s after the disk of {silo} was full"
@@ -58,13 +56,11 @@ internal sealed class FullDisks : IAsyncDisposable
         Assert.Contains("scratch", left.Error, StringComparison.Ordinal);
         using var there = new OrleansMlClient(_cluster.Script.Url(silo).ToString());
         var status = await there.StatusAsync(cancellationToken);
-        Assert.All(
-            status.Pool.Slots,
-            slot =>
-                Assert.Equal(
-                    slot.Slot.StartsWith(silo, StringComparison.Ordinal),
-                    slot.Problem is not null
-                )
+        Assert.All(status.Pool.Slots, slot =>
+            Assert.Equal(
+                slot.Slot.StartsWith(silo, StringComparison.Ordinal),
+                slot.Problem is not null
+            )
         );
         // The silo keeps serving.
         var model = there.Model(

@@ -15,9 +15,8 @@ public sealed class LostWorkerTests(ClusterFixture cluster, ITestOutputHelper ou
     )
     {
         var run = await cluster.SubmitAsync($"worker-{signal.ToLowerInvariant()}");
-        var before = await cluster.WatchAsync(
-            run,
-            snapshot => snapshot.Phase == TrainingRunPhase.Running && snapshot.Checkpoints.Count > 0
+        var before = await cluster.WatchAsync(run, snapshot =>
+            snapshot.Phase == TrainingRunPhase.Running && snapshot.Checkpoints.Count > 0
         );
         var silo = cluster.Script.ProcessId(ClusterFixture.SiloOf(before));
         var worker = Processes.WorkerOf(silo);
@@ -36,9 +35,8 @@ public sealed class LostWorkerTests(ClusterFixture cluster, ITestOutputHelper ou
     public async Task A_drained_silo_hands_its_run_over_with_a_fresh_checkpoint()
     {
         var run = await cluster.SubmitAsync("drained");
-        var before = await cluster.WatchAsync(
-            run,
-            snapshot => snapshot.Phase == TrainingRunPhase.Running && snapshot.Checkpoints.Count > 0
+        var before = await cluster.WatchAsync(run, snapshot =>
+            snapshot.Phase == TrainingRunPhase.Running && snapshot.Checkpoints.Count > 0
         );
         var silo = ClusterFixture.SiloOf(before);
 

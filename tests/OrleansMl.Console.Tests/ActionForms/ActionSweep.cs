@@ -126,9 +126,8 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
         values["keep-last"] = "1";
         review = await SubmitAsync(review, "run", values);
         Assert.Equal(["dataset 'shop.aging@1'", "dataset 'shop.aging@2'"], ListDatasets(review));
-        Assert.DoesNotContain(
-            await Site.Own.Client.Deletion.ListRetentionAsync(Token),
-            setting => setting.Resource.Name == "shop.aging"
+        Assert.DoesNotContain(await Site.Own.Client.Deletion.ListRetentionAsync(Token), setting =>
+            setting.Resource.Name == "shop.aging"
         );
 
         var storage = await SubmitAsync(review, "run", values);

@@ -216,11 +216,8 @@ public sealed partial class DatasetSweep(SweepSite site, Browser browser)
             cancellationToken: Token
         );
         Assert.Equal((false, fields["reason"]), (verdict.IsBlocked, verdict.Reason));
-        Assert.Contains(
-            audit.Items,
-            record =>
-                record.Actor == verdict.By
-                && record.Detail == $"unblock version 1: {verdict.Reason}"
+        Assert.Contains(audit.Items, record =>
+            record.Actor == verdict.By && record.Detail == $"unblock version 1: {verdict.Reason}"
         );
 
         async Task<HttpStatusCode> PostAsync(IEnumerable<KeyValuePair<string, string>> values)

@@ -25,9 +25,8 @@ public sealed partial class FederatedMetricsTests(ConsoleWorld world)
 
         var asked = Series().Matches(page).Select(match => match.Value).Distinct().ToList();
         Assert.True(asked.Count > 4, string.Join(", ", asked));
-        Assert.All(
-            asked,
-            series => Assert.Contains($"\n{series}{{", exposed, StringComparison.Ordinal)
+        Assert.All(asked, series =>
+            Assert.Contains($"\n{series}{{", exposed, StringComparison.Ordinal)
         );
     }
 

@@ -117,10 +117,8 @@ public sealed class OverviewSweep(SweepSite site, Browser browser)
     )
     {
         var link = $"a[href='work/shop.{id}']";
-        using var list = await WaitForAsync(
-            Site.Viewer,
-            $"work?kind={kind}&phase=rejected",
-            page => page.QuerySelector(link) is not null
+        using var list = await WaitForAsync(Site.Viewer, $"work?kind={kind}&phase=rejected", page =>
+            page.QuerySelector(link) is not null
         );
         using var succeeded = await ReadAsync(Site.Viewer, $"work?kind={kind}&phase=succeeded");
         using var task = await ReadAsync(Site.Viewer, $"work/shop.{id}");
@@ -145,10 +143,8 @@ public sealed class OverviewSweep(SweepSite site, Browser browser)
             "flaky",
             "{ entry: flaky.py, text: no, fail: true }"
         );
-        using var overview = await WaitForAsync(
-            Site.Viewer,
-            "",
-            page => page.QuerySelector(Retry) is not null
+        using var overview = await WaitForAsync(Site.Viewer, "", page =>
+            page.QuerySelector(Retry) is not null
         );
 
         var fields = overview.QuerySelectorAll<IHtmlInputElement>("form#retry input");
@@ -204,10 +200,8 @@ public sealed class OverviewSweep(SweepSite site, Browser browser)
     {
         await Site.PrepareAsync<Flows.FlowSweep>();
         var run = $"work/{Site.Own.Values["flowRun"]}";
-        using var overview = await WaitForAsync(
-            Site.Viewer,
-            "",
-            page => page.QuerySelector($"#attention button[formaction='{run}/resume']") is not null
+        using var overview = await WaitForAsync(Site.Viewer, "", page =>
+            page.QuerySelector($"#attention button[formaction='{run}/resume']") is not null
         );
 
         using var log = await ReadAsync(Site.Viewer, run);

@@ -71,9 +71,8 @@ public sealed class KeySweep(SweepSite site, Browser browser)
         Assert.Contains("already submitted", repeated.Words());
         Assert.Contains("expires soon", Assert.Single(list.QuerySelectorAll("tbody tr")).Words());
         Assert.Contains("key.create key shop.ci done", audit.RowWith("key shop.ci"));
-        Assert.All<IElement>(
-            [repeated, list, audit],
-            page => Assert.DoesNotContain(secret, page.OuterHtml)
+        Assert.All<IElement>([repeated, list, audit], page =>
+            Assert.DoesNotContain(secret, page.OuterHtml)
         );
         Assert.DoesNotContain(ApiKeyText.Digest(secret), list.OuterHtml);
 

@@ -98,13 +98,8 @@ public sealed class ManualLabelTests(ConsoleWorld world)
             "Lines left out because their label is empty: 1 (first at line 5).",
             receipt.Notes
         );
-        Assert.Contains(
-            receipt.Notes,
-            note =>
-                note.Contains(
-                    "conflicting labels from the same annotator: 1",
-                    StringComparison.Ordinal
-                )
+        Assert.Contains(receipt.Notes, note =>
+            note.Contains("conflicting labels from the same annotator: 1", StringComparison.Ordinal)
         );
 
         var export = await labeling.ExportAsync();
@@ -117,9 +112,8 @@ public sealed class ManualLabelTests(ConsoleWorld world)
         await labeling.ImportRowsAsync(Enumerable.Range(0, 100).Reverse());
         var progress = await Root.GetProgressAsync("filed", Token);
         Assert.Equal(("filed@2", 1, 1), (progress.Dataset, progress.Manual, progress.Ties));
-        Assert.Contains(
-            progress.Notes,
-            note => note.Contains("not in filed@2: 1", StringComparison.Ordinal)
+        Assert.Contains(progress.Notes, note =>
+            note.Contains("not in filed@2: 1", StringComparison.Ordinal)
         );
 
         await world.Client.Labelings.DeleteAsync("copied", Token);

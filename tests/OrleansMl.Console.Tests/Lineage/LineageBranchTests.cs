@@ -57,9 +57,8 @@ public sealed class LineageBranchTests
             Made = made,
             Operation = "step",
             Hash = made,
-            Inputs = Array.FindAll(
-                inputs,
-                input => !input.EndsWith("@0", StringComparison.Ordinal)
+            Inputs = Array.FindAll(inputs, input =>
+                !input.EndsWith("@0", StringComparison.Ordinal)
             ),
         };
 }

@@ -34,9 +34,8 @@ public sealed class CallSnippetsTests
     {
         var call = Of(new() { ["text"] = new string('x', 5_000) });
 
-        Assert.All(
-            [call.Curl, call.Python, call.CSharp],
-            code => Assert.Contains(CallSnippets.FileName, code)
+        Assert.All([call.Curl, call.Python, call.CSharp], code =>
+            Assert.Contains(CallSnippets.FileName, code)
         );
         Assert.DoesNotContain("xxx", call.Curl + call.Python + call.CSharp);
     }

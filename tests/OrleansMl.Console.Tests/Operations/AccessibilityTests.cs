@@ -10,9 +10,8 @@ public sealed class AccessibilityTests(ConsoleWorld world, Browser browser)
         await tab.Page.GotoAsync("/console/models");
         await tab.Page.EvaluateAsync("document.documentElement.removeAttribute('lang')");
 
-        Assert.Contains(
-            await AxeRun.CheckAsync(tab.Page),
-            violation => violation.StartsWith("html-has-lang ", StringComparison.Ordinal)
+        Assert.Contains(await AxeRun.CheckAsync(tab.Page), violation =>
+            violation.StartsWith("html-has-lang ", StringComparison.Ordinal)
         );
     }
 

@@ -19,8 +19,7 @@ public sealed class Browser : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var program =
-            Environment.GetEnvironmentVariable("OML_TEST_CHROMIUM")
+        var program = Environment.GetEnvironmentVariable("OML_TEST_CHROMIUM")
             ?? Programs.FirstOrDefault(File.Exists)
             ?? throw new InvalidOperationException(
                 $"Chromium is missing: looked for {string.Join(", ", Programs)}. Install Debian's package chromium-headless-shell, or name the program in OML_TEST_CHROMIUM."

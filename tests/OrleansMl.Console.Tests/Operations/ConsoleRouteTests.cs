@@ -31,9 +31,8 @@ public sealed class ConsoleRouteTests(ConsoleWorld world)
     public void Every_page_declares_who_may_see_it_and_only_signing_in_and_out_are_open()
     {
         Assert.True(Endpoints.Count > 12, string.Join('\n', Endpoints.Select(e => e.DisplayName)));
-        Assert.All(
-            Endpoints,
-            endpoint => Assert.NotNull(endpoint.Metadata.GetMetadata<AccessRequirement>())
+        Assert.All(Endpoints, endpoint =>
+            Assert.NotNull(endpoint.Metadata.GetMetadata<AccessRequirement>())
         );
         Assert.Equal(
             Open.Order(),

@@ -58,14 +58,11 @@ public sealed class ConsoleTab : IAsyncDisposable
     /// <summary>Delays the page's Blazor connection until the action completes.</summary>
     public async Task ConnectAfterAsync(Func<Task> done)
     {
-        await Page.RouteAsync(
-            "**/_blazor/negotiate**",
-            async route =>
-            {
-                await done();
-                await route.ContinueAsync();
-            }
-        );
+        await Page.RouteAsync("**/_blazor/negotiate**", async route =>
+        {
+            await done();
+            await route.ContinueAsync();
+        });
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();

@@ -64,17 +64,11 @@ internal sealed class HostedSilo : IAsyncDisposable
             configuration.Silo.Labels
         );
         var endpoints = SiloEndpoints.Resolve(configuration.Silo);
-        var app = SiloHost.Build(
-            configuration,
-            data,
-            endpoints,
-            identity,
-            builder =>
-            {
-                builder.Services.AddWork<PatientWork>(PatientWork.Kind);
-                replace(builder.Services);
-            }
-        );
+        var app = SiloHost.Build(configuration, data, endpoints, identity, builder =>
+        {
+            builder.Services.AddWork<PatientWork>(PatientWork.Kind);
+            replace(builder.Services);
+        });
         await SiloHost.PrepareDatabaseAsync(app, cancellationToken);
         await app.StartAsync(cancellationToken);
         return new HostedSilo(app, data, endpoints.PublicUrl);

@@ -34,9 +34,8 @@ public sealed class ProviderSignInTests(SignInCluster cluster, Browser browser)
         var other = await tab.Context.NewPageAsync();
         await other.GotoAsync($"{cluster.Entry.Url}{Root}");
         await Expect(other.Locator("p.as-of.live")).ToBeVisibleAsync();
-        var session = Assert.Single(
-            await tab.Context.CookiesAsync(),
-            cookie => cookie.Name == ConsoleSessions.Cookie
+        var session = Assert.Single(await tab.Context.CookiesAsync(), cookie =>
+            cookie.Name == ConsoleSessions.Cookie
         );
         Assert.Equal((Root, SameSiteAttribute.Strict), (session.Path, session.SameSite));
         Assert.NotNull(await ViewerAfterAsync(session.Value, hours: 11));

@@ -69,10 +69,8 @@ public sealed partial class SweepProject
 
     internal string Resolve(string path) =>
         Placeholder()
-            .Replace(
-                path,
-                match =>
-                    match.Value == "{p}" ? Name : Uri.EscapeDataString(Values[match.Value[1..^1]])
+            .Replace(path, match =>
+                match.Value == "{p}" ? Name : Uri.EscapeDataString(Values[match.Value[1..^1]])
             );
 
     internal async Task CreateAsync()

@@ -47,9 +47,8 @@ public sealed class TopicSweep(SweepSite site, Browser browser)
             ),
             problems
         );
-        Assert.DoesNotContain(
-            problems,
-            problem => problem.Text.Contains(Site.Other.Name, StringComparison.Ordinal)
+        Assert.DoesNotContain(problems, problem =>
+            problem.Text.Contains(Site.Other.Name, StringComparison.Ordinal)
         );
     }
 

@@ -42,11 +42,9 @@ public sealed class RunPageTests(ConsoleWorld world, Browser browser)
         var audit = await world.Client.Keys.AuditAsync(
             cancellationToken: TestContext.Current.CancellationToken
         );
-        Assert.Contains(
-            audit.Items,
-            record =>
-                record is { Action: "run.cancel", Subject: "run/endless", Actor: "root" }
-                && record.Outcome == AuditOutcome.Done
+        Assert.Contains(audit.Items, record =>
+            record is { Action: "run.cancel", Subject: "run/endless", Actor: "root" }
+            && record.Outcome == AuditOutcome.Done
         );
         Assert.Empty(tab.Sins);
     }

@@ -146,15 +146,13 @@ public sealed class RunSweep(SweepSite site, Browser browser)
         await SubmitAsync(Site.Viewer, retry);
 
         Assert.True((await client.Runs.WaitAsync(id, Token)).Attempt > failed.Attempt);
-        Assert.Contains(
-            (await client.Keys.AuditAsync(cancellationToken: Token)).Items,
-            record =>
-                record
-                    is {
-                        Action: "run.resume",
-                        Subject: "run/shop.diverged",
-                        Outcome: AuditOutcome.Done
-                    }
+        Assert.Contains((await client.Keys.AuditAsync(cancellationToken: Token)).Items, record =>
+            record
+                is {
+                    Action: "run.resume",
+                    Subject: "run/shop.diverged",
+                    Outcome: AuditOutcome.Done
+                }
         );
     }
 

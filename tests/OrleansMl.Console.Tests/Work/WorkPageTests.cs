@@ -34,9 +34,8 @@ public sealed class WorkPageTests(ConsoleWorld world, Browser browser)
 
         await Expect(tab.Page.Locator("details").First).ToContainTextAsync("<b>text</b>");
         var audit = await world.Client.Keys.AuditAsync(cancellationToken: Cancel);
-        Assert.Contains(
-            audit.Items,
-            record => record is { Action: "work.resume", Subject: "work/patience", Actor: "root" }
+        Assert.Contains(audit.Items, record =>
+            record is { Action: "work.resume", Subject: "work/patience", Actor: "root" }
         );
         Assert.Empty(tab.Sins);
     }

@@ -65,11 +65,9 @@ public sealed class TlsConnectionTests : IDisposable
         var (server, _) = await TalkAsync(_ours.Issue("silo", "a"), peer, [CertificateRoles.Silo]);
 
         Assert.Null(server);
-        Assert.Contains(
-            _log,
-            line =>
-                line.Contains("from", StringComparison.Ordinal)
-                && line.Contains(expected, StringComparison.Ordinal)
+        Assert.Contains(_log, line =>
+            line.Contains("from", StringComparison.Ordinal)
+            && line.Contains(expected, StringComparison.Ordinal)
         );
     }
 
@@ -85,11 +83,9 @@ public sealed class TlsConnectionTests : IDisposable
 
         Assert.Null(server);
         Assert.Null(client);
-        Assert.Contains(
-            _log,
-            line =>
-                line.Contains("to", StringComparison.Ordinal)
-                && line.Contains("PartialChain", StringComparison.Ordinal)
+        Assert.Contains(_log, line =>
+            line.Contains("to", StringComparison.Ordinal)
+            && line.Contains("PartialChain", StringComparison.Ordinal)
         );
     }
 
@@ -174,23 +170,17 @@ public sealed class TlsConnectionTests : IDisposable
         string? atServer = null;
         string? atClient = null;
         var serving = Middleware(serverFile, serverAuthority ?? _ours, isServer: true, serverTakes)
-            .OnConnectionAsync(
-                serverEnd,
-                async context =>
-                {
-                    atServer = await ReadAsync(context.Transport.Input);
-                    await context.Transport.Output.WriteAsync("pong"u8.ToArray(), Token);
-                }
-            );
+            .OnConnectionAsync(serverEnd, async context =>
+            {
+                atServer = await ReadAsync(context.Transport.Input);
+                await context.Transport.Output.WriteAsync("pong"u8.ToArray(), Token);
+            });
         var calling = Middleware(clientFile, _ours, isServer: false, [CertificateRoles.Silo])
-            .OnConnectionAsync(
-                clientEnd,
-                async context =>
-                {
-                    await context.Transport.Output.WriteAsync("ping"u8.ToArray(), Token);
-                    atClient = await ReadAsync(context.Transport.Input);
-                }
-            );
+            .OnConnectionAsync(clientEnd, async context =>
+            {
+                await context.Transport.Output.WriteAsync("ping"u8.ToArray(), Token);
+                atClient = await ReadAsync(context.Transport.Input);
+            });
         try
         {
             await calling;

@@ -118,9 +118,8 @@ public sealed class ColumnProfileTests
             Enumerable.Repeat(rows / 5, 5),
             sample.Select(part => part.Runs.Sum(run => run.Take))
         );
-        Assert.All(
-            sample.SelectMany(part => part.Runs),
-            run => Assert.InRange(run.Skip + run.Take, 1, shard.Rows)
+        Assert.All(sample.SelectMany(part => part.Runs), run =>
+            Assert.InRange(run.Skip + run.Take, 1, shard.Rows)
         );
     }
 

@@ -67,9 +67,8 @@ public sealed class SplitAssignerTests
         )
         {
             Assert.Equal(Splits(policy), Splits(policy));
-            Assert.Contains(
-                Enumerable.Range(0, 20),
-                seed => !Splits(policy).SequenceEqual(Splits(policy with { Seed = seed }))
+            Assert.Contains(Enumerable.Range(0, 20), seed =>
+                !Splits(policy).SequenceEqual(Splits(policy with { Seed = seed }))
             );
         }
 

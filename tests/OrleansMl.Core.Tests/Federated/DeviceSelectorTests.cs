@@ -141,15 +141,10 @@ public sealed class DeviceSelectorTests
         Open(
             Offer("labels", labels: [2, 3]),
             Offer("members", members: [5, 900]),
-            Offer(
-                "secure",
-                plan: plan =>
-                    plan with
+            Offer("secure", plan: plan => plan with { Update = new DeviceEncoding
                     {
-                        Update = new DeviceEncoding { Encoding = UpdateEncoding.Int8 },
-                        Control = true,
-                    }
-            )
+                        Encoding = UpdateEncoding.Int8,
+                    }, Control = true })
         );
         const DeviceCapabilities both = DeviceCapabilities.Int8 | DeviceCapabilities.Control;
 
@@ -165,9 +160,11 @@ public sealed class DeviceSelectorTests
     public void A_secure_round_in_active_mode_requires_devices_with_certified_keys()
     {
         Open(
-            Offer(
-                "active",
-                plan: plan => plan with { Secure = new SecureSpec { Mode = SecureMode.Active } }
+            Offer("active", plan: plan =>
+                plan with
+                {
+                    Secure = new SecureSpec { Mode = SecureMode.Active },
+                }
             )
         );
         const DeviceCapabilities both = DeviceCapabilities.Secure | DeviceCapabilities.SecureActive;

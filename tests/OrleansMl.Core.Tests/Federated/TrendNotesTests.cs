@@ -38,9 +38,8 @@ public sealed class TrendNotesTests
 
         Assert.Equal(expected.Length, notes.Count);
         Assert.All(expected.Zip(notes), pair => Assert.Contains(pair.First, pair.Second));
-        Assert.DoesNotContain(
-            TrendNotes.Find(trend, hasUsedAllRounds: false),
-            note => note.Contains(Improving, StringComparison.Ordinal)
+        Assert.DoesNotContain(TrendNotes.Find(trend, hasUsedAllRounds: false), note =>
+            note.Contains(Improving, StringComparison.Ordinal)
         );
     }
 

@@ -31,12 +31,8 @@ public sealed class LabelModelTests
                 var odds =
                     Math.Log(positives / (1 - positives))
                     + votes
-                        .Zip(
-                            Accuracies,
-                            (v, a) =>
-                                v[row.Index] < 0
-                                    ? 0
-                                    : ((2 * v[row.Index]) - 1) * Math.Log(a / (1 - a))
+                        .Zip(Accuracies, (v, a) =>
+                            v[row.Index] < 0 ? 0 : ((2 * v[row.Index]) - 1) * Math.Log(a / (1 - a))
                         )
                         .Sum();
                 return (odds > 0 ? 1 : 0) == row.Item;

@@ -16,11 +16,8 @@ public sealed class ModelVoterTests
     public void A_model_abstains_on_a_later_batch_that_it_rejects_entirely()
     {
         var world = new PipelineWorld();
-        world.AddModel(
-            "m",
-            1,
-            2,
-            row => row[0] < 0 ? throw new InvalidInputException("x is negative.") : new[] { 0f, 1f }
+        world.AddModel("m", 1, 2, row =>
+            row[0] < 0 ? throw new InvalidInputException("x is negative.") : new[] { 0f, 1f }
         );
         var id = new ModelVersionId("m", 1);
         using var inputs = new RowInputs(

@@ -119,9 +119,8 @@ public sealed class DetectorFaultTests
         );
 
         AssertAlarms(verdicts, outages);
-        Assert.All(
-            verdicts[SeriesDetector.WarmUpEvents..],
-            verdict => Assert.InRange(verdict.Lower, 0, verdict.Expected)
+        Assert.All(verdicts[SeriesDetector.WarmUpEvents..], verdict =>
+            Assert.InRange(verdict.Lower, 0, verdict.Expected)
         );
     }
 

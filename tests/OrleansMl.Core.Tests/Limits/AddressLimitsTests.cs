@@ -73,13 +73,11 @@ public sealed class AddressLimitsTests
     {
         Assert.Empty(new LimitOptions().Problems());
         Assert.Null(new LimitOptions().DefaultPolicy());
-        Assert.Contains(
-            new LimitOptions { LeaseSeconds = 2 }.Problems(),
-            p => p.StartsWith("LeaseSeconds", StringComparison.Ordinal)
+        Assert.Contains(new LimitOptions { LeaseSeconds = 2 }.Problems(), p =>
+            p.StartsWith("LeaseSeconds", StringComparison.Ordinal)
         );
-        Assert.Contains(
-            new LimitOptions { DefaultRequestsPerSecond = -1 }.Problems(),
-            p => p.Contains("requestsPerSecond", StringComparison.Ordinal)
+        Assert.Contains(new LimitOptions { DefaultRequestsPerSecond = -1 }.Problems(), p =>
+            p.Contains("requestsPerSecond", StringComparison.Ordinal)
         );
         var problems = LimitPolicyChecks
             .ProblemsOfModel(

@@ -104,18 +104,15 @@ public sealed class LimitRegistryTests
         await world.ShareAsync(TenASecond);
         var count = 0;
         var tenths = 0;
-        await world.PassAsync(
-            TimeSpan.FromSeconds(30),
-            () =>
-            {
-                // One request per second on the quiet silo; the busy one is saturated.
-                if (tenths++ % 10 == 0)
-                    quiet.OfKey("k", TenASecond, 1)!.TryAdmit(0);
-                for (var call = 0; call < 3; call++)
-                    count += busy.OfKey("k", TenASecond, 1)!.TryAdmit(0).IsAdmitted ? 1 : 0;
-                return Task.CompletedTask;
-            }
-        );
+        await world.PassAsync(TimeSpan.FromSeconds(30), () =>
+        {
+            // One request per second on the quiet silo; the busy one is saturated.
+            if (tenths++ % 10 == 0)
+                quiet.OfKey("k", TenASecond, 1)!.TryAdmit(0);
+            for (var call = 0; call < 3; call++)
+                count += busy.OfKey("k", TenASecond, 1)!.TryAdmit(0).IsAdmitted ? 1 : 0;
+            return Task.CompletedTask;
+        });
 
         Assert.True(count > 250, $"{count} of some 290 were let through.");
     }

@@ -76,18 +76,14 @@ public sealed class TokenBucketTests
         var bucket = new TokenBucket(1, 1000, 1000, 0, Frequency);
         var taken = 0;
 
-        Parallel.For(
-            0,
-            4,
-            _ =>
+        Parallel.For(0, 4, _ =>
+        {
+            for (var i = 0; i < 1000; i++)
             {
-                for (var i = 0; i < 1000; i++)
-                {
-                    if (bucket.Take(1, 0) == 0)
-                        Interlocked.Increment(ref taken);
-                }
+                if (bucket.Take(1, 0) == 0)
+                    Interlocked.Increment(ref taken);
             }
-        );
+        });
 
         Assert.Equal(1000, taken);
     }

@@ -167,9 +167,8 @@ public sealed class AlertEvaluationTests
             "watch.alerts[2].feature",
             "watch.alerts: the name 'old' is used more than once",
         ];
-        Assert.All(
-            keys,
-            key => Assert.Contains(problems, p => p.StartsWith(key, StringComparison.Ordinal))
+        Assert.All(keys, key =>
+            Assert.Contains(problems, p => p.StartsWith(key, StringComparison.Ordinal))
         );
         Assert.Empty(
             ServingPolicyChecks.Problems(

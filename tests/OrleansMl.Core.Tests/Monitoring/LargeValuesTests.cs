@@ -54,9 +54,8 @@ public sealed class LargeValuesTests
         foreach (var value in Values)
             evaluator.Add(sums, evaluator.Score([0.0], [value]));
 
-        Assert.All(
-            QualityMeasures.ToMeasures(QualityMeasures.Of(evaluator, sums)),
-            metric => Assert.Equal(0.196, metric.High!.Value - metric.Value, 1e-3)
+        Assert.All(QualityMeasures.ToMeasures(QualityMeasures.Of(evaluator, sums)), metric =>
+            Assert.Equal(0.196, metric.High!.Value - metric.Value, 1e-3)
         );
     }
 

@@ -57,10 +57,8 @@ public sealed class OutOfDistributionTests
         var people = People(400, seed: 2).OrderBy(person => person.Height).ToList();
         Person[] mixed =
         [
-            .. people.Zip(
-                people.AsEnumerable().Reverse(),
-                (a, b) =>
-                    swapped == "size" ? a with { Size = b.Size } : a with { Weight = b.Weight }
+            .. people.Zip(people.AsEnumerable().Reverse(), (a, b) =>
+                swapped == "size" ? a with { Size = b.Size } : a with { Weight = b.Weight }
             ),
         ];
 
@@ -94,9 +92,8 @@ public sealed class OutOfDistributionTests
         var profile = ProfileBuilder.Build(Version, null, Policy);
 
         Assert.Null(profile.Distance);
-        Assert.Contains(
-            profile.Problems,
-            problem => problem.Contains("cannot fire", StringComparison.Ordinal)
+        Assert.Contains(profile.Problems, problem =>
+            problem.Contains("cannot fire", StringComparison.Ordinal)
         );
     }
 

@@ -48,9 +48,8 @@ public sealed class PayloadTableTests
 
         Assert.True(without.TryAdd(call));
         Assert.True(with.TryAdd(call));
-        Assert.DoesNotContain(
-            without.Schema,
-            c => c.Name is "city" or "output_churned" or "call_caller"
+        Assert.DoesNotContain(without.Schema, c =>
+            c.Name is "city" or "output_churned" or "call_caller"
         );
         var caller = with.Schema.Select(c => c.Name).ToList().IndexOf("call_caller");
         Assert.Equal(["ada"], with.ToBatch().Columns[caller].Texts!);

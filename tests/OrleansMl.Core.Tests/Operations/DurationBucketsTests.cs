@@ -10,9 +10,8 @@ public sealed class DurationBucketsTests
         var bounds = DurationBuckets.Between(-6, 3);
 
         Assert.Equal((1e-6, 1e3), (bounds[0], bounds[^1]));
-        Assert.All(
-            bounds.Zip(bounds.Skip(1)),
-            pair => Assert.InRange(pair.Second / pair.First, 1.04, 1.051)
+        Assert.All(bounds.Zip(bounds.Skip(1)), pair =>
+            Assert.InRange(pair.Second / pair.First, 1.04, 1.051)
         );
     }
 

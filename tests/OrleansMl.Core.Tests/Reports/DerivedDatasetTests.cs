@@ -49,10 +49,8 @@ public sealed class DerivedDatasetTests
             Lineage = new ModelLineage { Dataset = Id(trained), Config = "name: spam" },
         };
 
-        var originals = await OriginalDatasets.FindAsync(
-            version,
-            Id(evaluated),
-            id => Task.FromResult<DatasetManifest?>(Find(id))
+        var originals = await OriginalDatasets.FindAsync(version, Id(evaluated), id =>
+            Task.FromResult<DatasetManifest?>(Find(id))
         );
         var selection = RowSelection.Of(version, Find(Id(evaluated)), requested, originals);
 

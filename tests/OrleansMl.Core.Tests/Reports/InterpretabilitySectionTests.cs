@@ -24,9 +24,8 @@ public sealed class InterpretabilitySectionTests
             .Numbers!.Concat(context.Evaluated.Columns[1].Numbers!)
             .ToArray();
         var mean = section.Data[1].Rows.Average(row => b[(int)row[0].Number!]);
-        Assert.All(
-            section.Data[0].Rows,
-            row => Assert.Equal(2 * (b[(int)row[0].Number!] - mean), row[4].Number!.Value, 1e-9)
+        Assert.All(section.Data[0].Rows, row =>
+            Assert.Equal(2 * (b[(int)row[0].Number!] - mean), row[4].Number!.Value, 1e-9)
         );
 
         var curve = section.Charts.Single(chart => chart.XLabel == "b").Series.Single();

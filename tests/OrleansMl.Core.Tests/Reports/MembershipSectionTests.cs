@@ -92,9 +92,8 @@ public sealed class MembershipSectionTests
         Assert.NotEmpty(Write(context).Findings);
         Assert.Empty(byTime.Findings);
         Assert.Null(Metric(byTime, "epsilon_lower_bound"));
-        Assert.Contains(
-            byTime.Build().Notes,
-            note => note.Contains("at least 1,000 held-out rows", StringComparison.Ordinal)
+        Assert.Contains(byTime.Build().Notes, note =>
+            note.Contains("at least 1,000 held-out rows", StringComparison.Ordinal)
         );
     }
 

@@ -26,9 +26,8 @@ public sealed class PerformanceSectionTests
         var slice = Assert.Single(section.Tables.Single(table => table.Name == "weak_slices").Rows);
         Assert.Equal("region = 'o''west' and visits >= 7", slice[0].Text);
         Assert.Equal(Enumerable.Range(0, Rows).Count(isPlanted), slice[1].Number);
-        Assert.Contains(
-            findings,
-            finding => finding is { Code: "weak_slice", Severity: FindingSeverity.Warning }
+        Assert.Contains(findings, finding =>
+            finding is { Code: "weak_slice", Severity: FindingSeverity.Warning }
         );
     }
 
@@ -51,19 +50,16 @@ public sealed class PerformanceSectionTests
     {
         var (rows, random) = Table(seed: 2);
 
-        var (section, findings) = Regress(
-            rows,
-            random,
-            row => random.NextDouble() * (double.IsNaN(rows.Columns[2].Numbers![row]) ? 5 : 1)
+        var (section, findings) = Regress(rows, random, row =>
+            random.NextDouble() * (double.IsNaN(rows.Columns[2].Numbers![row]) ? 5 : 1)
         );
 
         Assert.Equal(
             "\"net income\" is null",
             section.Tables.Single(table => table.Name == "weak_slices").Rows[0][0].Text
         );
-        Assert.Contains(
-            findings,
-            finding => finding.Message == "The predictions are systematically too low."
+        Assert.Contains(findings, finding =>
+            finding.Message == "The predictions are systematically too low."
         );
     }
 
@@ -98,9 +94,8 @@ public sealed class PerformanceSectionTests
     {
         var (rows, random) = Table(seed: 6);
         var search = new SliceSearch([
-            .. rows.Schema.Zip(
-                rows.Columns,
-                (column, values) => BinnedColumn.ForSlices(column, values, Rows)!
+            .. rows.Schema.Zip(rows.Columns, (column, values) =>
+                BinnedColumn.ForSlices(column, values, Rows)!
             ),
         ]);
 
@@ -154,10 +149,8 @@ public sealed class PerformanceSectionTests
     {
         var (rows, random) = Table(seed: 4);
 
-        var (_, findings) = Classify(
-            rows,
-            random,
-            (_, p) => fault == "constant" ? 0.49 : Math.Clamp((3 * p) - 1, 0.001, 0.999)
+        var (_, findings) = Classify(rows, random, (_, p) =>
+            fault == "constant" ? 0.49 : Math.Clamp((3 * p) - 1, 0.001, 0.999)
         );
 
         Assert.Equal(codes.Split(','), findings.Select(finding => finding.Code));
@@ -200,10 +193,8 @@ public sealed class PerformanceSectionTests
     {
         var (rows, random) = Table(seed: 5);
 
-        var (section, findings) = Classify(
-            rows,
-            random,
-            (row, p) => rows.Columns[0].Texts![row] == "east" ? 1 - p : p
+        var (section, findings) = Classify(rows, random, (row, p) =>
+            rows.Columns[0].Texts![row] == "east" ? 1 - p : p
         );
 
         var groups = section.Tables.Single(table => table.Name == "groups_region").Rows;

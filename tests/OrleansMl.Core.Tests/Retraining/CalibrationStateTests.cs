@@ -60,16 +60,12 @@ public sealed class CalibrationStateTests
             state = state.Add(policy, [.. logits.Select(Draw)], DateTimeOffset.UnixEpoch);
         }
 
-        Assert.All(
-            [-2.0, 0, 2],
-            logit =>
-                Assert.Equal(
-                    Sigmoid(logit),
-                    state.Find(policy)!.Apply(["no", "yes"], [1 - Distort(logit), Distort(logit)])[
-                        1
-                    ],
-                    tolerance: 0.05
-                )
+        Assert.All([-2.0, 0, 2], logit =>
+            Assert.Equal(
+                Sigmoid(logit),
+                state.Find(policy)!.Apply(["no", "yes"], [1 - Distort(logit), Distort(logit)])[1],
+                tolerance: 0.05
+            )
         );
 
         (LoggedPrediction, GroundTruth) Draw(double logit)

@@ -21,17 +21,15 @@ public sealed class SamplingTests
         var sample = Draw(groupOf: null);
 
         Assert.InRange(sample.Positions.Length, 0.98 * MaxRows, MaxRows);
-        Assert.DoesNotContain(
-            sample.Positions,
-            row => SplitOf(row) == DatasetSplits.Test || LabelOf(row) is null
+        Assert.DoesNotContain(sample.Positions, row =>
+            SplitOf(row) == DatasetSplits.Test || LabelOf(row) is null
         );
         Assert.Equal(
             sample.Positions.Count(row => SplitOf(row) == DatasetSplits.Validation),
             sample.RowsBySplit[1]
         );
-        Assert.All(
-            sample.Positions.CountBy(row => row * 5 / Rows),
-            fifth => Assert.Equal(0.2, (double)fifth.Value / MaxRows, 0.025)
+        Assert.All(sample.Positions.CountBy(row => row * 5 / Rows), fifth =>
+            Assert.Equal(0.2, (double)fifth.Value / MaxRows, 0.025)
         );
 
         var classes = sample.Positions.CountBy(row => LabelOf(row)!).ToDictionary();

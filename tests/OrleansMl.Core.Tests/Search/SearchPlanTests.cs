@@ -86,10 +86,7 @@ public sealed class SearchPlanTests
             trials.Select(trial => plan.SurvivesPruning(trial, trials)!.Value)
         );
         // Whether the last one is among the best isn't known before the others are there.
-        trials[4] = trials[4] with
-        {
-            Folds = 0,
-        };
+        trials[4] = trials[4] with { Folds = 0 };
         Assert.Null(plan.SurvivesPruning(trials[11], trials));
         Assert.NotNull(plan.SurvivesPruning(trials[3], trials));
     }

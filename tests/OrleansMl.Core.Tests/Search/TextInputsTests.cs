@@ -78,9 +78,8 @@ public sealed class TextInputsTests
             ),
         ];
 
-        Assert.All(
-            configurations,
-            yaml => Assert.Equal(expected, InputsOf(yaml, dataset, encoders))
+        Assert.All(configurations, yaml =>
+            Assert.Equal(expected, InputsOf(yaml, dataset, encoders))
         );
     }
 
@@ -111,9 +110,8 @@ public sealed class TextInputsTests
                 )
                 .Distinct()
         );
-        Assert.All(
-            trials,
-            trial => Assert.StartsWith("linear", trial.Space, StringComparison.Ordinal)
+        Assert.All(trials, trial =>
+            Assert.StartsWith("linear", trial.Space, StringComparison.Ordinal)
         );
     }
 

@@ -13,28 +13,25 @@ public sealed class ValueVectorTests
 
     [Fact]
     public void Values_are_read_as_the_vectors_say() =>
-        Assert.All(
-            All.Values,
-            vector =>
-                Assert.Equal(
-                    vector,
-                    new Value(
-                        vector.Raw,
-                        ValueText.Normalize(vector.Raw),
-                        ValueText.ToKey(vector.Raw),
-                        ValueText.ToNumber(vector.Raw),
-                        ValueText.ToInteger(vector.Raw),
-                        ValueText.ToBoolean(vector.Raw),
-                        ValueText.ToDate(vector.Raw) is { } date ? ValueText.Format(date) : null
-                    )
+        Assert.All(All.Values, vector =>
+            Assert.Equal(
+                vector,
+                new Value(
+                    vector.Raw,
+                    ValueText.Normalize(vector.Raw),
+                    ValueText.ToKey(vector.Raw),
+                    ValueText.ToNumber(vector.Raw),
+                    ValueText.ToInteger(vector.Raw),
+                    ValueText.ToBoolean(vector.Raw),
+                    ValueText.ToDate(vector.Raw) is { } date ? ValueText.Format(date) : null
                 )
+            )
         );
 
     [Fact]
     public void Categories_are_found_as_the_vectors_say() =>
-        Assert.All(
-            All.Categories,
-            vector => Assert.Equal(vector.Index, Vocabulary.Of(vector.Known).IndexOf(vector.Raw))
+        Assert.All(All.Categories, vector =>
+            Assert.Equal(vector.Index, Vocabulary.Of(vector.Known).IndexOf(vector.Raw))
         );
 
     private sealed record Vectors(Value[] Values, Category[] Categories);

@@ -52,15 +52,12 @@ internal sealed class SimulatedPool(string[] devices, params ProjectSnapshot[] p
     /// <summary>Reports the slots, and returns the leases that are then granted.</summary>
     public IReadOnlyList<SlotLease> Dispatch()
     {
-        var slots = devices.ToLookup(
-            BrokenDevices.Contains,
-            device => new SlotReport
-            {
-                Slot = $"s/{device}",
-                Accelerator = device.Split(':')[0],
-                Problem = BrokenDevices.Contains(device) ? "no driver" : null,
-            }
-        );
+        var slots = devices.ToLookup(BrokenDevices.Contains, device => new SlotReport
+        {
+            Slot = $"s/{device}",
+            Accelerator = device.Split(':')[0],
+            Problem = BrokenDevices.Contains(device) ? "no driver" : null,
+        });
         Leasing.Observe(
             new SiloSlotsReport
             {

@@ -68,9 +68,8 @@ public sealed class SlotLeasingTests
 
         Assert.Equal(("wide", "s1/cpu:0"), (wide.Work.Id, wide.Slot));
         Assert.Equal(["s1/cpu:1"], wide.MoreSlots);
-        Assert.All(
-            leasing.Slots(Start).Take(2),
-            slot => Assert.Equal("training-run/wide", slot.Work)
+        Assert.All(leasing.Slots(Start).Take(2), slot =>
+            Assert.Equal("training-run/wide", slot.Work)
         );
     }
 
@@ -385,13 +384,11 @@ public sealed class SlotLeasingTests
                 Assert.True(_leaseIds.Add(lease.LeaseId), "a lease's id was used twice");
                 Assert.Equal(lease.Accelerator, lease.Slot.Split('/')[1].Split(':')[0]);
                 // Nobody who came earlier, and could have had the slot, was passed over.
-                Assert.DoesNotContain(
-                    waiting,
-                    other =>
-                        other.Ticket < lease.Ticket
-                        && other.Accelerator == lease.Accelerator
-                        && other.LostAttempt == 0
-                        && !granted.Any(g => g.Work == other.Work)
+                Assert.DoesNotContain(waiting, other =>
+                    other.Ticket < lease.Ticket
+                    && other.Accelerator == lease.Accelerator
+                    && other.LostAttempt == 0
+                    && !granted.Any(g => g.Work == other.Work)
                 );
                 _attempt++;
                 Assert.True(_leasing.Begin(lease.LeaseId, lease.Work, _attempt));
@@ -421,9 +418,8 @@ public sealed class SlotLeasingTests
                 _leasing.Queue.Count,
                 _leasing.Queue.Select(waiting => waiting.Work).Distinct().Count()
             );
-            Assert.DoesNotContain(
-                _leasing.Queue,
-                waiting => leases.Any(lease => lease.Work == waiting.Work)
+            Assert.DoesNotContain(_leasing.Queue, waiting =>
+                leases.Any(lease => lease.Work == waiting.Work)
             );
             // New runs are bounded; those that lost a lease come on top, at most one a slot.
             Assert.InRange(_leasing.Queue.Count, 0, QueueLimit + 6);

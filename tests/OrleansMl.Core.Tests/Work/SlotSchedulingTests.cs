@@ -270,12 +270,10 @@ public sealed class SlotSchedulingTests
         foreach (var device in idle)
         {
             var accelerator = IsGpu(device) ? "cuda" : "cpu";
-            Assert.DoesNotContain(
-                pool.Leasing.Queue,
-                work =>
-                    (work.Accelerator == "auto" || work.Accelerator == accelerator)
-                    && (device != "trial:0" || work.Or == "trial")
-                    && (work.Work.Id[0] == 'b' || Held(pool, accelerator) < quotas[accelerator])
+            Assert.DoesNotContain(pool.Leasing.Queue, work =>
+                (work.Accelerator == "auto" || work.Accelerator == accelerator)
+                && (device != "trial:0" || work.Or == "trial")
+                && (work.Work.Id[0] == 'b' || Held(pool, accelerator) < quotas[accelerator])
             );
         }
     }

@@ -89,9 +89,8 @@ public sealed class EncodingImportTests : IDisposable
         var result = await ImportAsync(Encoding.UTF8.GetBytes(Csv), Western);
 
         Assert.Equal("KÃ¶ln", _import.Rows(result)[0][0]);
-        Assert.Contains(
-            result.Reading,
-            note => note.StartsWith("warning: t.csv looks like UTF-8", StringComparison.Ordinal)
+        Assert.Contains(result.Reading, note =>
+            note.StartsWith("warning: t.csv looks like UTF-8", StringComparison.Ordinal)
         );
     }
 

@@ -39,9 +39,8 @@ public sealed class FashionMnistTests(ITestOutputHelper output) : IDisposable
             [("train", 54_000L), ("validation", 6_000L), ("test", 10_000L)],
             result.Statistics.Select(s => (s.Split, s.Rows))
         );
-        Assert.All(
-            result.Statistics,
-            s => Assert.All(s.Columns[1].Values, v => Assert.Equal(s.Rows / 10, v.Count))
+        Assert.All(result.Statistics, s =>
+            Assert.All(s.Columns[1].Values, v => Assert.Equal(s.Rows / 10, v.Count))
         );
         var train = result.Statistics[0].Columns[0];
         // The training images' known moments, of which a tenth validates here.

@@ -26,14 +26,11 @@ public sealed class PartitionFolderTests : IDisposable
         var together = await _import.RunAsync(Object(marker), Object(value));
         var later = await AppendAsync(await _import.RunAsync(Object(value)), Object(marker));
 
-        Assert.All(
-            [together, later],
-            result =>
-            {
-                Assert.Equal(kind, result.Schema[1].Kind);
-                Assert.Equal(isMissing ? null : marker, _import.Rows(result)[0][1]);
-            }
-        );
+        Assert.All([together, later], result =>
+        {
+            Assert.Equal(kind, result.Schema[1].Kind);
+            Assert.Equal(isMissing ? null : marker, _import.Rows(result)[0][1]);
+        });
     }
 
     [Fact]

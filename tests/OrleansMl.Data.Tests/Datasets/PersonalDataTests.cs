@@ -212,9 +212,8 @@ public sealed class PersonalDataTests : IDisposable
         var hash = HMACSHA256.HashData("secret"u8, "68213.0"u8);
         Assert.Equal($"ps_{Convert.ToHexStringLower(hash, 0, 12)}", _import.Rows(result)[0][0]);
         Assert.False(result.PersonalData[0].IsNormalized);
-        Assert.Contains(
-            result.Reading,
-            note => note.StartsWith("warning: 'email' has 1 value", StringComparison.Ordinal)
+        Assert.Contains(result.Reading, note =>
+            note.StartsWith("warning: 'email' has 1 value", StringComparison.Ordinal)
         );
     }
 

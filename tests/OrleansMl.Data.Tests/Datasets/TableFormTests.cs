@@ -63,8 +63,7 @@ public sealed class TableFormTests : IDisposable
                 .ToString(mark == '.' ? "MM/dd/yyyy" : "dd.MM.yyyy", CultureInfo.InvariantCulture);
         }
         var text = Write(cells, separator, end);
-        var code =
-            CodePagesEncodingProvider.Instance.GetEncoding(encoding)
+        var code = CodePagesEncodingProvider.Instance.GetEncoding(encoding)
             ?? Encoding.GetEncoding(encoding);
         var option = code.Preamble.IsEmpty ? encoding : null;
         Assert.Equal(Expected, await RowsAsync([.. code.Preamble, .. code.GetBytes(text)], option));

@@ -33,9 +33,8 @@ public sealed class TimeAndGroupSplitTests : IDisposable
             Assert.True(version.In(0).Max(row => row.Day) < version.In(1).Min(row => row.Day));
             Assert.True(version.In(1).Max(row => row.Day) < version.In(2).Min(row => row.Day));
             Assert.InRange(version.In(2).Count / (double)expected.Count, 0.07, 0.13);
-            Assert.All(
-                version.Rows.Take(before?.Rows.Count ?? 0),
-                row => Assert.Equal(0, row.Split)
+            Assert.All(version.Rows.Take(before?.Rows.Count ?? 0), row =>
+                Assert.Equal(0, row.Split)
             );
             foreach (var (split, statistics) in version.Manifest.Statistics.Index())
             {
@@ -58,13 +57,11 @@ public sealed class TimeAndGroupSplitTests : IDisposable
 
         Assert.Equal(first.In(2), second.In(2));
         Assert.All(second.Rows.Skip(100), row => Assert.Equal(0, row.Split));
-        Assert.Contains(
-            second.Notes,
-            note => note.Contains("(50) are older than the latest existing row (199)")
+        Assert.Contains(second.Notes, note =>
+            note.Contains("(50) are older than the latest existing row (199)")
         );
-        Assert.Contains(
-            second.Notes,
-            note => note.EndsWith("have no 'day': 1", StringComparison.Ordinal)
+        Assert.Contains(second.Notes, note =>
+            note.EndsWith("have no 'day': 1", StringComparison.Ordinal)
         );
     }
 
@@ -90,9 +87,8 @@ public sealed class TimeAndGroupSplitTests : IDisposable
 
         Assert.Equal(3, first.Manifest.Statistics.Count);
         Assert.Equal(first.Rows, second.Rows.Take(first.Rows.Count));
-        Assert.All(
-            second.Rows.GroupBy(row => row.Shop),
-            shop => Assert.Single(shop.DistinctBy(row => row.Split))
+        Assert.All(second.Rows.GroupBy(row => row.Shop), shop =>
+            Assert.Single(shop.DistinctBy(row => row.Split))
         );
         Assert.Equal(second.In(2).Count, second.Manifest.Statistics[2].Rows);
     }
@@ -110,9 +106,8 @@ public sealed class TimeAndGroupSplitTests : IDisposable
             Shops(50, shop => shop * daysApart)
         );
 
-        Assert.All(
-            version.Rows.GroupBy(row => row.Shop),
-            shop => Assert.Single(shop.DistinctBy(row => row.Split))
+        Assert.All(version.Rows.GroupBy(row => row.Shop), shop =>
+            Assert.Single(shop.DistinctBy(row => row.Split))
         );
         Assert.Equal(25, version.In(2).Count);
         Assert.Equal(

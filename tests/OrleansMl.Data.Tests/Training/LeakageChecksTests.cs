@@ -63,18 +63,15 @@ public sealed class LeakageChecksTests : IDisposable
         bool isLeak
     )
     {
-        var lines = Draw(
-            400,
-            row =>
-            {
-                var cue = (row % 2 == 0 ? first : second).Replace(
-                    "{often}",
-                    row % 5 < 3 ? "billing" : "",
-                    StringComparison.Ordinal
-                );
-                return $"w{_random.Next(50)} w{_random.Next(50)} {cue} w{_random.Next(50)} w{_random.Next(50)},{(row % 2 == 0 ? "billing" : "shipping")}";
-            }
-        );
+        var lines = Draw(400, row =>
+        {
+            var cue = (row % 2 == 0 ? first : second).Replace(
+                "{often}",
+                row % 5 < 3 ? "billing" : "",
+                StringComparison.Ordinal
+            );
+            return $"w{_random.Next(50)} w{_random.Next(50)} {cue} w{_random.Next(50)} w{_random.Next(50)},{(row % 2 == 0 ? "billing" : "shipping")}";
+        });
 
         var warnings = await CheckAsync(["message,y", .. lines], "category");
 
@@ -87,9 +84,8 @@ public sealed class LeakageChecksTests : IDisposable
     [Fact]
     public async Task An_input_that_only_identifies_an_entity_is_no_leak_once_entities_are_held_out()
     {
-        var patients = Draw(
-            100,
-            patient => $"p{patient},{_random.Next(1_000_000)},{_random.Next(2)}"
+        var patients = Draw(100, patient =>
+            $"p{patient},{_random.Next(1_000_000)},{_random.Next(2)}"
         );
         string[] lines =
         [
@@ -112,18 +108,13 @@ public sealed class LeakageChecksTests : IDisposable
         string[] lines =
         [
             "day,counter,y",
-            .. Draw(
-                1_000,
-                day =>
-                    $"{DateTime.UnixEpoch.AddDays(day):yyyy-MM-dd},{day},{price += _random.NextDouble() - 0.5}"
+            .. Draw(1_000, day =>
+                $"{DateTime.UnixEpoch.AddDays(day):yyyy-MM-dd},{day},{price += _random.NextDouble() - 0.5}"
             ),
         ];
 
-        Assert.Contains(
-            await CheckAsync(lines, "number"),
-            warning =>
-                warning.Column == "day"
-                && warning.Message.Contains("--time", StringComparison.Ordinal)
+        Assert.Contains(await CheckAsync(lines, "number"), warning =>
+            warning.Column == "day" && warning.Message.Contains("--time", StringComparison.Ordinal)
         );
         Assert.Empty(await CheckAsync(lines, "number", new SplitPolicy { Time = "day" }));
     }
@@ -134,10 +125,8 @@ public sealed class LeakageChecksTests : IDisposable
         string[] lines =
         [
             "day,country,batch,x,y",
-            .. Draw(
-                1_000,
-                row =>
-                    $"{DateTime.UnixEpoch.AddDays(row / 20):yyyy-MM-dd},c{row % 20},{row / 30},{_random.NextDouble()},{(row / 1_000.0) + _random.NextDouble()}"
+            .. Draw(1_000, row =>
+                $"{DateTime.UnixEpoch.AddDays(row / 20):yyyy-MM-dd},c{row % 20},{row / 30},{_random.NextDouble()},{(row / 1_000.0) + _random.NextDouble()}"
             ),
         ];
         const string Folds = ", cross_validation: { folds: 3, group: country }";
@@ -159,9 +148,8 @@ public sealed class LeakageChecksTests : IDisposable
     [Fact]
     public async Task Duplicated_rows_are_reported_as_overlap_and_coinciding_rows_are_not()
     {
-        var measured = Draw(
-            400,
-            _ => $"{_random.NextDouble()},{_random.NextDouble()},{_random.Next(2)}"
+        var measured = Draw(400, _ =>
+            $"{_random.NextDouble()},{_random.NextDouble()},{_random.Next(2)}"
         );
         var answered = Draw(400, _ => $"{_random.Next(3)},{_random.Next(40)},{_random.Next(2)}");
 

@@ -43,12 +43,10 @@ public sealed class DataValidationTests : IDisposable
             var (csv, columns) = faults.Plant(fault, seed)!.Value;
             var report = await CheckAsync(Orders(800, 2), csv);
             Assert.True(report.IsBlocked, $"{fault} of {columns[0]}");
-            Assert.Contains(
-                report.Anomalies,
-                anomaly =>
-                    fault == PlantedFaults.Twice
-                        ? anomaly.Kind is AnomalyKind.RepeatedRows
-                        : columns.Any(column => anomaly.Text.Contains($"'{column}'"))
+            Assert.Contains(report.Anomalies, anomaly =>
+                fault == PlantedFaults.Twice
+                    ? anomaly.Kind is AnomalyKind.RepeatedRows
+                    : columns.Any(column => anomaly.Text.Contains($"'{column}'"))
             );
         }
     }
@@ -256,10 +254,8 @@ public sealed class DataValidationTests : IDisposable
     {
         var random = new Random(2);
         string Refunds(int factor) =>
-            Table(
-                "refund,order",
-                2_000,
-                () => $"{(random.Next(25) == 0 ? random.Next(1, 30) * factor : 0)},{random.Next()}"
+            Table("refund,order", 2_000, () =>
+                $"{(random.Next(25) == 0 ? random.Next(1, 30) * factor : 0)},{random.Next()}"
             );
 
         var anomaly = Assert.Single((await CheckAsync(Refunds(3), Refunds(1))).Anomalies);
@@ -291,11 +287,8 @@ public sealed class DataValidationTests : IDisposable
     {
         var (random, row) = (new Random(3), 0);
         string Houses(int rows, int lostEach) =>
-            Table(
-                "garage,garage_area,price",
-                rows,
-                () =>
-                    $"{++row % 2 == 0},{(row % 2 == 0 && row % lostEach != 0 ? $"{random.Next(10, 60)}" : gap)},{random.Next()}"
+            Table("garage,garage_area,price", rows, () =>
+                $"{++row % 2 == 0},{(row % 2 == 0 && row % lostEach != 0 ? $"{random.Next(10, 60)}" : gap)},{random.Next()}"
             );
 
         var anomaly = Assert.Single(
@@ -319,10 +312,8 @@ public sealed class DataValidationTests : IDisposable
         var random = new Random(4);
         var header = string.Join(',', Enumerable.Range(0, 60).Select(i => $"c{i}"));
         string Rows(int rows) =>
-            Table(
-                header,
-                rows,
-                () => string.Join(',', Enumerable.Range(0, 60).Select(_ => random.Next()))
+            Table(header, rows, () =>
+                string.Join(',', Enumerable.Range(0, 60).Select(_ => random.Next()))
             );
         var (csv, _) = new PlantedFaults(Rows(40).Split('\n')).Plant(fault, 1)!.Value;
 

@@ -129,9 +129,8 @@ public sealed class SeasonalDataTests : IDisposable
 
         var report = await CheckAgainstJanuaryAsync(rows, "block: [relation]");
 
-        Assert.Contains(
-            report.Anomalies,
-            anomaly => anomaly is { Kind: AnomalyKind.Distribution, Column: "minutes" }
+        Assert.Contains(report.Anomalies, anomaly =>
+            anomaly is { Kind: AnomalyKind.Distribution, Column: "minutes" }
         );
         Assert.Equal(isShuffled, report.IsBlocked);
         Assert.Matches("not checked for relations.*'fahrenheit'", report.Note);
@@ -147,9 +146,8 @@ public sealed class SeasonalDataTests : IDisposable
         var report = await CheckAgainstJanuaryAsync(rows, "min_rows: 1");
 
         Assert.Contains("no longer occur: were they renamed?", report.Refusal);
-        var placeholder = Assert.Single(
-            report.Anomalies,
-            anomaly => anomaly is { Column: "minutes", Blocks: true }
+        var placeholder = Assert.Single(report.Anomalies, anomaly =>
+            anomaly is { Column: "minutes", Blocks: true }
         );
         Assert.StartsWith("'minutes' contains -999", placeholder.Text);
         Assert.Equal(["-999 (rows.csv, line 2)"], placeholder.Examples);

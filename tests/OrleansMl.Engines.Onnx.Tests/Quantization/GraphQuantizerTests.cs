@@ -112,9 +112,8 @@ public sealed class GraphQuantizerTests : IDisposable
     {
         var (_, quantized) = Create("product", 17, [.. Enumerable.Repeat(1f, 2 * Width * Width)]);
 
-        Assert.All(
-            Run(quantized, [.. Enumerable.Repeat(1f, 4 * Width)]),
-            value => Assert.Equal(Width, value, 0.001)
+        Assert.All(Run(quantized, [.. Enumerable.Repeat(1f, 4 * Width)]), value =>
+            Assert.Equal(Width, value, 0.001)
         );
     }
 

@@ -92,9 +92,8 @@ public sealed class AcceleratorCheckTests : IDisposable
             JsonSerializer.Serialize(request, ContractsJson.Options)
         );
 
-        AssertAgrees(
-            new GradientCheckJob(analysis),
-            (runner, job) => runner.Run((GradientCheckJob)job, _observer)
+        AssertAgrees(new GradientCheckJob(analysis), (runner, job) =>
+            runner.Run((GradientCheckJob)job, _observer)
         );
     }
 

@@ -174,9 +174,8 @@ public sealed class AcceleratorPlacementTests : IDisposable
         var network = new Network(plan, parameters);
         var batch = new Batch(2, [torch.rand(2, Examples.Side, Examples.Side, 1)], []);
         List<(bool, bool)> seen = [];
-        var batcher = new MicroBatcher(
-            torch.CPU,
-            _ => seen.Add((torch.backends.cudnn.allow_tf32, torch.backends.cuda.matmul.allow_tf32))
+        var batcher = new MicroBatcher(torch.CPU, _ =>
+            seen.Add((torch.backends.cudnn.allow_tf32, torch.backends.cuda.matmul.allow_tf32))
         )
         {
             AllowsTf32 = isAllowed,

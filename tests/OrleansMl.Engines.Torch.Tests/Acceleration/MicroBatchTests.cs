@@ -125,13 +125,8 @@ public sealed class MicroBatchTests : IDisposable
     )]
     [InlineData("mat1 and mat2 shapes cannot be multiplied", typeof(ExternalException))]
     public void Native_errors_are_classified_by_their_cause(string message, Type expected) =>
-        Assert.Throws(
-            expected,
-            () =>
-                _paths.Train(
-                    "table",
-                    new TorchTrainingOptions { AfterForward = _ => Raise(message) }
-                )
+        Assert.Throws(expected, () =>
+            _paths.Train("table", new TorchTrainingOptions { AfterForward = _ => Raise(message) })
         );
 
 #pragma warning disable CA2201 // TorchSharp reports every native error with this reserved type.

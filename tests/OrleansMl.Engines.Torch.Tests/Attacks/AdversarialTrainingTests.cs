@@ -17,12 +17,8 @@ public sealed class AdversarialTrainingTests : IDisposable
     {
         // The first pixel always shows the label, by 0.08. The second shows it by 1, but is wrong in every tenth row.
         var data = new MemoryDataset(400)
-            .Image(
-                "image",
-                1,
-                2,
-                1,
-                row => [(byte)(118 + (row % 2 * 20)), (byte)(row % 2 == 1 ^ row % 20 < 2 ? 255 : 0)]
+            .Image("image", 1, 2, 1, row =>
+                [(byte)(118 + (row % 2 * 20)), (byte)(row % 2 == 1 ^ row % 20 < 2 ? 255 : 0)]
             )
             .Boolean("odd", row => row % 2 == 1);
 

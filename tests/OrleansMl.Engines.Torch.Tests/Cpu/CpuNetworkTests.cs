@@ -121,18 +121,13 @@ public sealed class CpuNetworkTests
             },
         ];
 
-        AssertSameAsAutograd(
-            plan with
-            {
-                Heads = heads,
-            },
-            change: batch =>
-                soft
-                    ? batch with
-                    {
-                        Probabilities = [Distributions(batch, 5), Distributions(batch, 2), null],
-                    }
-                    : batch
+        AssertSameAsAutograd(plan with { Heads = heads }, change: batch =>
+            soft
+                ? batch with
+                {
+                    Probabilities = [Distributions(batch, 5), Distributions(batch, 2), null],
+                }
+                : batch
         );
 
         static torch.Tensor Distributions(Batch batch, int classes) =>

@@ -14,25 +14,18 @@ internal static class Examples
             .Select(_ => random.Next(4))
             .ToArray();
         return new MemoryDataset(train, validation, test)
-            .Image(
-                "image",
-                Side,
-                Side,
-                1,
-                row =>
-                {
-                    var pixels = new byte[Side * Side];
-                    var noise = new Random(row);
-                    noise.NextBytes(pixels);
-                    for (var i = 0; i < pixels.Length; i++)
-                        pixels[i] /= 2;
-                    for (var y = 0; y < 5; y++)
-                    for (var x = 0; x < 5; x++)
-                        pixels[((y + (labels[row] / 2 * 7)) * Side) + x + (labels[row] % 2 * 7)] =
-                            220;
-                    return pixels;
-                }
-            )
+            .Image("image", Side, Side, 1, row =>
+            {
+                var pixels = new byte[Side * Side];
+                var noise = new Random(row);
+                noise.NextBytes(pixels);
+                for (var i = 0; i < pixels.Length; i++)
+                    pixels[i] /= 2;
+                for (var y = 0; y < 5; y++)
+                for (var x = 0; x < 5; x++)
+                    pixels[((y + (labels[row] / 2 * 7)) * Side) + x + (labels[row] % 2 * 7)] = 220;
+                return pixels;
+            })
             .Integer("label", row => labels[row]);
     }
 
@@ -54,13 +47,9 @@ internal static class Examples
             .Integer("visits", row => row % 9)
             .Boolean("bought", row => (Age(row) > 45) ^ (City(row) == "Rom"))
             .Number("spent", row => (3 * Age(row)) + (row % 7 * 10) + (Member(row) ? 50 : 0))
-            .Text(
-                "segment",
-                row =>
-                    Member(row) ? "gold"
-                    : row % 7 > 3 ? "silver"
-                    : "none"
-            );
+            .Text("segment", row => Member(row) ? "gold"
+                : row % 7 > 3 ? "silver"
+                : "none");
     }
 
     /// <summary>Films with lists of tags, as programs and people write them; how they are liked follows from them.</summary>
@@ -70,26 +59,20 @@ internal static class Examples
         bool Has(int row, int kind) => row * 2_654_435_761L % 1_000_003 % (kind + 5) < 2;
         string[] Kinds(int row) => [.. kinds.Where((_, kind) => Has(row, kind))];
         return new MemoryDataset(train, 0, test)
-            .Text(
-                "kinds",
-                row =>
-                    row % 3 == 0
-                        ? $"[{string.Join(", ", Kinds(row).Select(kind => $"'{kind}'"))}]"
-                        : string.Join(" , ", Kinds(row))
+            .Text("kinds", row =>
+                row % 3 == 0
+                    ? $"[{string.Join(", ", Kinds(row).Select(kind => $"'{kind}'"))}]"
+                    : string.Join(" , ", Kinds(row))
             )
             .Number("length", row => 90 + (row % 20) + (Has(row, 0) ? 40 : 0))
             .Number("loud", row => (row % 4) + (Has(row, 1) ? 5 : 0))
             .Number("age", row => 16 - (row % 3) - (Has(row, 2) ? 8 : 0))
-            .Text(
-                "liked",
-                row =>
-                    (Kinds(row).Length + (row % 7 == 0 ? 1 : 0)) switch
-                    {
-                        0 => "little",
-                        1 => "so so",
-                        2 => "well",
-                        _ => "much",
-                    }
-            );
+            .Text("liked", row => (Kinds(row).Length + (row % 7 == 0 ? 1 : 0)) switch
+                {
+                    0 => "little",
+                    1 => "so so",
+                    2 => "well",
+                    _ => "much",
+                });
     }
 }

@@ -139,12 +139,11 @@ public sealed class DiagnosticsTests : IDisposable
         var plain = Train("sound", Model, Trainer, off, job => job with { Diagnoses = false });
         var diagnosed = Train("sound", Model, Trainer, on, job => job with { ChecksSanity = true });
         Train("sound", Model, Trainer, first);
-        Train(
-            "sound",
-            Model,
-            Trainer,
-            second,
-            job => job with { ResumeFrom = first.Checkpoints[^1].Path }
+        Train("sound", Model, Trainer, second, job =>
+            job with
+            {
+                ResumeFrom = first.Checkpoints[^1].Path,
+            }
         );
 
         Assert.Empty(off.Diagnostics);
@@ -236,10 +235,8 @@ public sealed class DiagnosticsTests : IDisposable
                 ),
         ];
         foreach (var i in Enumerable.Range(0, 8))
-            dataset.Number(
-                $"x{i}",
-                row =>
-                    data == "constant" && i == 5 ? 7 : x[row][i] * (data == "unscaled" ? 1_000 : 1)
+            dataset.Number($"x{i}", row =>
+                data == "constant" && i == 5 ? 7 : x[row][i] * (data == "unscaled" ? 1_000 : 1)
             );
 
         // The ninth value is no input, so it acts as noise.

@@ -50,9 +50,8 @@ public sealed class DuplicateRowTests : IDisposable
         Assert.Equal(300, Scores(outcome, "train").Examples);
         Assert.Equal(150, Scores(outcome, "test").Examples);
         Assert.InRange(Scores(outcome, "test").Metrics["accuracy"], 0.35, 0.65);
-        Assert.Contains(
-            outcome.Notes,
-            note => note.Contains("150 rows were excluded from training")
+        Assert.Contains(outcome.Notes, note =>
+            note.Contains("150 rows were excluded from training")
         );
     }
 
@@ -83,9 +82,8 @@ public sealed class DuplicateRowTests : IDisposable
     {
         var random = new Random(4);
         var products = Enumerable.Range(0, 2_000).Select(_ => random.Next(500)).ToArray();
-        var won = Array.ConvertAll(
-            products,
-            product => random.NextDouble() < (product % 2 == 0 ? 0.05 : 0.95)
+        var won = Array.ConvertAll(products, product =>
+            random.NextDouble() < (product % 2 == 0 ? 0.05 : 0.95)
         );
         var data = new MemoryDataset(1_600, 0, 400)
             .Integer("id", row => row)

@@ -50,9 +50,8 @@ public sealed class ProbabilisticLabelTests : IDisposable
         Assert.Equal(("test", 30), (test.Split, test.Examples));
         Assert.Equal(labels.Average(row => -Math.Log(row.Max())), test.Metrics["log_loss"], 0.02);
         Assert.Equal(["kind"], outcome.Signature!.Inputs.Select(input => input.Name));
-        Assert.Contains(
-            outcome.Notes,
-            note => note.Contains("only the 30 test rows that people labeled")
+        Assert.Contains(outcome.Notes, note =>
+            note.Contains("only the 30 test rows that people labeled")
         );
         TrainingBench.CheckExport(outcome);
     }
@@ -88,9 +87,8 @@ public sealed class ProbabilisticLabelTests : IDisposable
         );
 
         Assert.Equal(90, outcome.Evaluations[^1].Examples);
-        Assert.Contains(
-            outcome.Notes,
-            note => note.Contains("agreement with the labeling functions")
+        Assert.Contains(outcome.Notes, note =>
+            note.Contains("agreement with the labeling functions")
         );
     }
 

@@ -32,9 +32,8 @@ public sealed class RareClassFoldTests : IDisposable
     {
         var outcome = Train(FourPositives(), "binary", "{ folds: 5, tried: 1, time: id }");
 
-        Assert.Contains(
-            outcome.Notes,
-            note => note.Contains("'y' has the same class in all scored rows")
+        Assert.Contains(outcome.Notes, note =>
+            note.Contains("'y' has the same class in all scored rows")
         );
     }
 

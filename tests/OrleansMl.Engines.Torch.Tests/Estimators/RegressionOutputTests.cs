@@ -68,18 +68,15 @@ public sealed class RegressionOutputTests : IDisposable
 
         var rows = Predictions<double>(outcome, "lo")
             .Zip(Predictions<double>(outcome, "mid"), Predictions<double>(outcome, "hi"));
-        Assert.All(
-            rows,
-            row => Assert.True(row.First <= row.Second && row.Second <= row.Third, $"{row}")
+        Assert.All(rows, row =>
+            Assert.True(row.First <= row.Second && row.Second <= row.Third, $"{row}")
         );
-        Assert.All(
-            outcome.Evaluations,
-            evaluation =>
-                Assert.InRange(
-                    evaluation.Metrics["mid_covered"],
-                    evaluation.Metrics["lo_covered"],
-                    evaluation.Metrics["hi_covered"]
-                )
+        Assert.All(outcome.Evaluations, evaluation =>
+            Assert.InRange(
+                evaluation.Metrics["mid_covered"],
+                evaluation.Metrics["lo_covered"],
+                evaluation.Metrics["hi_covered"]
+            )
         );
     }
 

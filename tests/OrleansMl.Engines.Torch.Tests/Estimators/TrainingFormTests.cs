@@ -36,9 +36,8 @@ public sealed class TrainingFormTests
     {
         var dataset = Names
             .Append("kept")
-            .Aggregate(
-                new MemoryDataset(60, 10),
-                (rows, name) => rows.Number(name, row => row * 0.5)
+            .Aggregate(new MemoryDataset(60, 10), (rows, name) =>
+                rows.Number(name, row => row * 0.5)
             )
             .Manifest;
         foreach (var target in Names)

@@ -226,9 +226,8 @@ public sealed class EvaluatorTests : IDisposable
         AssertSameError([.. valid, valid[0]]);
         AssertSameError(Array.ConvertAll(valid, input => TensorRows.Take(input, new int[100])));
         AssertSameError(
-            Array.ConvertAll(
-                valid,
-                input => input.Datatype == "BOOL" ? input with { Data = new byte[] { 2 } } : input
+            Array.ConvertAll(valid, input =>
+                input.Datatype == "BOOL" ? input with { Data = new byte[] { 2 } } : input
             )
         );
         foreach (var (i, input) in valid.Index())

@@ -46,24 +46,17 @@ internal sealed class RandomModel
     public ModelSignature Signature => PlanSignature.Of(Members[0].Plan);
 
     public InferenceTensor[] NextRows(int rows, bool withInfinities) =>
-        [
-            .. Signature.Inputs.Zip(
-                _transforms,
-                (input, transform) =>
-                    new InferenceTensor
-                    {
-                        Name = input.Name,
-                        Datatype = input.Datatype,
-                        Shape = [rows, input.Shape[1]],
-                        Data = Many(
-                                rows * (int)input.Shape[1],
-                                _ => NextValue(transform, withInfinities)
-                            )
-                            .SelectMany(bytes => bytes)
-                            .ToArray(),
-                    }
-            ),
-        ];
+        [.. Signature.Inputs.Zip(_transforms, (input, transform) => new InferenceTensor
+                {
+                    Name = input.Name,
+                    Datatype = input.Datatype,
+                    Shape = [rows, input.Shape[1]],
+                    Data = Many(rows * (int)input.Shape[1], _ =>
+                            NextValue(transform, withInfinities)
+                        )
+                        .SelectMany(bytes => bytes)
+                        .ToArray(),
+                })];
 
     private static T[] Many<T>(int count, Func<int, T> create) =>
         [.. Enumerable.Range(0, count).Select(create)];
@@ -165,36 +158,35 @@ internal sealed class RandomModel
 
     private TrainedModelParameters NextLinear()
     {
-        var inputs = Many(
-            _transforms.Length,
-            i =>
-            {
-                var input = new InputPlan(
-                    $"x{i}",
-                    $"x{i}",
-                    _transforms[i],
-                    [],
-                    WidthOf(_transforms[i])
-                );
-                if (input.Transform is not CategoryTransform { Values.Count: var known })
-                    return input;
-                return Pick(true, true, false)
-                    ? input with
-                    {
-                        Encoder = [new OneHotLayer(known + 1)],
-                        Width = known + 1,
-                    }
-                    : input with
-                    {
-                        Encoder = [new EmbeddingLayer(known + 1, 3)],
-                        Width = 3,
-                    };
-            }
-        );
+        var inputs = Many(_transforms.Length, i =>
+        {
+            var input = new InputPlan(
+                $"x{i}",
+                $"x{i}",
+                _transforms[i],
+                [],
+                WidthOf(_transforms[i])
+            );
+            if (input.Transform is not CategoryTransform { Values.Count: var known })
+                return input;
+            return Pick(true, true, false)
+                ? input with
+                {
+                    Encoder = [new OneHotLayer(known + 1)],
+                    Width = known + 1,
+                }
+                : input with
+                {
+                    Encoder = [new EmbeddingLayer(known + 1, 3)],
+                    Width = 3,
+                };
+        });
         var width = inputs.Sum(input => input.Width);
-        var heads = Array.ConvertAll(
-            _heads,
-            head => head with { Layers = [new LinearLayer(width, Math.Max(1, head.Classes.Count))] }
+        var heads = Array.ConvertAll(_heads, head =>
+            head with
+            {
+                Layers = [new LinearLayer(width, Math.Max(1, head.Classes.Count))],
+            }
         );
         var plan = new ModelPlan(inputs, [], width, heads);
         return new(plan, [.. RandomParameters.Of(plan, _random.Next())]) { Weight = Pick(1, 2) };
@@ -202,20 +194,17 @@ internal sealed class RandomModel
 
     private TrainedModelParameters NextTrees()
     {
-        var inputs = Many(
-            _transforms.Length,
-            i =>
-            {
-                var transform =
-                    _transforms[i] is NumberTransform number && Pick(true, false)
-                        ? number with
-                        {
-                            Fill = double.NaN,
-                        }
-                        : _transforms[i];
-                return new InputPlan($"x{i}", $"x{i}", transform, [], WidthOf(transform));
-            }
-        );
+        var inputs = Many(_transforms.Length, i =>
+        {
+            var transform =
+                _transforms[i] is NumberTransform number && Pick(true, false)
+                    ? number with
+                    {
+                        Fill = double.NaN,
+                    }
+                    : _transforms[i];
+            return new InputPlan($"x{i}", $"x{i}", transform, [], WidthOf(transform));
+        });
         InputTransform[] features =
         [
             .. inputs.SelectMany(input => Enumerable.Repeat(input.Transform, input.Width)),
@@ -241,9 +230,8 @@ internal sealed class RandomModel
                         Many(trees, _ => NextTree(features, Pick(1, leaves, leaves, leaves)))
                     );
                     return new HeadTrees(
-                        Many(
-                            head.Classes.Count > 2 ? head.Classes.Count : 1,
-                            _ => _random.NextDouble()
+                        Many(head.Classes.Count > 2 ? head.Classes.Count : 1, _ =>
+                            _random.NextDouble()
                         ),
                         text
                     );

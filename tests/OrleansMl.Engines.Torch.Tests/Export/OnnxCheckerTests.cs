@@ -84,8 +84,8 @@ public sealed class OnnxCheckerTests
             RedirectStandardError = true,
             UseShellExecute = false,
         };
-        using var python =
-            Process.Start(start) ?? throw new InvalidOperationException("python3 did not start.");
+        using var python = Process.Start(start)
+            ?? throw new InvalidOperationException("python3 did not start.");
         var output = python.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
         var error = python.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
         await python.WaitForExitAsync(TestContext.Current.CancellationToken);

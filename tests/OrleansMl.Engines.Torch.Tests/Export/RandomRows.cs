@@ -23,51 +23,37 @@ internal static class RandomRows
         switch (input.Transform)
         {
             case ImageTransform image:
-                data.Image(
-                    input.Column,
-                    image.Height,
-                    image.Width,
-                    image.Channels,
-                    _ => Pixels(random, image.Height * image.Width * image.Channels)
+                data.Image(input.Column, image.Height, image.Width, image.Channels, _ =>
+                    Pixels(random, image.Height * image.Width * image.Channels)
                 );
                 break;
             case NumberTransform:
-                data.Number(
-                    input.Column,
-                    row => row % 9 == 0 ? double.NaN : (random.NextDouble() * 20) - 10
+                data.Number(input.Column, row =>
+                    row % 9 == 0 ? double.NaN : (random.NextDouble() * 20) - 10
                 );
                 break;
             case CategoryTransform { FromInteger: true } category:
-                data.Integer(
-                    input.Column,
-                    row =>
-                        row % 7 == 0
-                            ? 999
-                            : long.Parse(Pick(category, random), CultureInfo.InvariantCulture)
+                data.Integer(input.Column, row =>
+                    row % 7 == 0
+                        ? 999
+                        : long.Parse(Pick(category, random), CultureInfo.InvariantCulture)
                 );
                 break;
             case CategoryTransform category:
-                data.Text(
-                    input.Column,
-                    row =>
-                        row % 7 == 0 ? null
-                        : row % 5 == 0 ? "nowhere"
-                        : Pick(category, random)
-                );
+                data.Text(input.Column, row => row % 7 == 0 ? null
+                    : row % 5 == 0 ? "nowhere"
+                    : Pick(category, random));
                 break;
             case BinaryTransform:
                 data.Boolean(input.Column, _ => random.Next(2) == 1);
                 break;
             case VectorTransform vector:
-                data.Vector(
-                    input.Column,
-                    vector.Length,
-                    _ =>
-                        [
-                            .. Enumerable
-                                .Range(0, vector.Length)
-                                .Select(_ => (random.NextSingle() * 4) - 2),
-                        ]
+                data.Vector(input.Column, vector.Length, _ =>
+                    [
+                        .. Enumerable
+                            .Range(0, vector.Length)
+                            .Select(_ => (random.NextSingle() * 4) - 2),
+                    ]
                 );
                 break;
             default:
@@ -80,13 +66,11 @@ internal static class RandomRows
         switch (head.Type)
         {
             case FeatureType.Category when head.IntegerClasses:
-                data.Integer(
-                    head.Column,
-                    _ =>
-                        long.Parse(
-                            head.Classes[random.Next(head.Classes.Count)],
-                            CultureInfo.InvariantCulture
-                        )
+                data.Integer(head.Column, _ =>
+                    long.Parse(
+                        head.Classes[random.Next(head.Classes.Count)],
+                        CultureInfo.InvariantCulture
+                    )
                 );
                 break;
             case FeatureType.Category:

@@ -22,13 +22,9 @@ public sealed class TextTests : IDisposable
     {
         string[] places = ["am Bahnhof", "vor der TÜR,", "im Büro (2. Stock)", "日本 へ", ""];
         var data = new MemoryDataset(400)
-            .Text(
-                "remark",
-                row =>
-                    row % 19 == 0 ? null
-                    : row % 23 == 0 ? " ... "
-                    : $"{places[row % 5]} Sendung {row} {(IsLate(row) ? "LEIDER beschädigt" : "ok, danke")}"
-            )
+            .Text("remark", row => row % 19 == 0 ? null
+                : row % 23 == 0 ? " ... "
+                : $"{places[row % 5]} Sendung {row} {(IsLate(row) ? "LEIDER beschädigt" : "ok, danke")}")
             .Boolean("late", row => IsLate(row));
 
         // The export is compared with the trained model on the first rows, as raw strings.
@@ -54,14 +50,10 @@ public sealed class TextTests : IDisposable
     public void Word_order_is_learned_from_word_ngrams()
     {
         var data = new MemoryDataset(300)
-            .Text(
-                "remark",
-                row =>
-                    row % 11 == 0 ? null
-                    : row % 13 == 0 ? "good"
-                    : row % 2 == 0 ? $"not bad, good {row}"
-                    : $"bad, not good {row}"
-            )
+            .Text("remark", row => row % 11 == 0 ? null
+                : row % 13 == 0 ? "good"
+                : row % 2 == 0 ? $"not bad, good {row}"
+                : $"bad, not good {row}")
             .Boolean("well", row => row % 2 == 0);
         Assert.InRange(Train(1), 0.4, 0.75);
         Assert.InRange(Train(3), 0.85, 1);

@@ -347,13 +347,11 @@ public sealed class EncoderTuningTests : IDisposable
         MemoryDataset
             .OfVersions(versions)
             .ImageFile("photo", row => _photos[row])
-            .Text(
-                "note",
-                row =>
-                    row == 3
-                        ? null
-                        : RandomEncoders.Sentence(ColorOf(row), row)
-                            + (row == 7 ? new string('!', 30) : "")
+            .Text("note", row =>
+                row == 3
+                    ? null
+                    : RandomEncoders.Sentence(ColorOf(row), row)
+                        + (row == 7 ? new string('!', 30) : "")
             )
             .Number("size", row => row % 7)
             .Text("color", row => RandomEncoders.Colors[ColorOf(row)]);

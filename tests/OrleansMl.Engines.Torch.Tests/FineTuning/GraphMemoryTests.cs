@@ -39,9 +39,8 @@ public sealed partial class GraphMemoryTests : IDisposable
         Assert.Equal(kept.Losses, recomputed.Losses, (a, b) => Math.Abs(a - b) < 1e-4);
         var weights = TinyGraph.WeightsOf(recomputed.Outcome.OnnxPath);
         Assert.NotEqual(0, weights["block.0.bn.running_mean"][0]);
-        Assert.All(
-            TinyGraph.WeightsOf(kept.Outcome.OnnxPath),
-            array => Assert.Equal(array.Value, weights[array.Key], (a, b) => Math.Abs(a - b) < 1e-4)
+        Assert.All(TinyGraph.WeightsOf(kept.Outcome.OnnxPath), array =>
+            Assert.Equal(array.Value, weights[array.Key], (a, b) => Math.Abs(a - b) < 1e-4)
         );
     }
 

@@ -101,67 +101,53 @@ public sealed class GraphRejectionTests : IDisposable
         var truncated = start with { OnnxPath = _bench.NewPath() };
         File.WriteAllBytes(truncated.OnnxPath, File.ReadAllBytes(start.OnnxPath)[..900]);
 
-        Rejects(
-            "the operator com.microsoft.Inverse (node 'Inverse_1')",
-            () =>
-                Train(
-                    All + Label + From,
-                    TinyGraph.Table(2, "Inverse", "com.microsoft").Import(_bench),
-                    table
+        Rejects("the operator com.microsoft.Inverse (node 'Inverse_1')", () =>
+            Train(
+                All + Label + From,
+                TinyGraph.Table(2, "Inverse", "com.microsoft").Import(_bench),
+                table
+            )
+        );
+        Rejects("depends on the other rows", () =>
+            Train(
+                All + Label + From,
+                TinyGraph.Table(2, "Softmax", "", GraphWriter.Integer("axis", 0)).Import(_bench),
+                table
+            )
+        );
+        Rejects("takes token IDs from 0 to 29, but 'ids' contains 30", () =>
+            Train(
+                "input_features: [{ name: input_ids, column: ids, type: vector }, { name: attention_mask, type: vector }]\n"
+                    + Label
+                    + From,
+                start,
+                unknown
+            )
+        );
+        Rejects("imported@1 cannot be trained, because it is truncated", () =>
+            Train(All + Label + From, truncated)
+        );
+        Rejects("applies only to the fine-tuning of an imported", () =>
+            _bench.Train(table, $"model: m\ndataset: memory\n{All}{Label}lora: 4", _observer)
+        );
+        Rejects("compute different values", () =>
+            new TorchTrainingEngine(
+                _texts,
+                TimeProvider.System,
+                reference: new OffByOnePercent()
+            ).Train(job, _observer)
+        );
+        Rejects("Set trainer.batch_size to", () =>
+            TrainingBench
+                .Engine(_texts)
+                .Train(
+                    job with
+                    {
+                        Config = job.Config + "trainer: { batch_size: 65536 }",
+                        MemoryLimitBytes = 1 << 28,
+                    },
+                    _observer
                 )
-        );
-        Rejects(
-            "depends on the other rows",
-            () =>
-                Train(
-                    All + Label + From,
-                    TinyGraph
-                        .Table(2, "Softmax", "", GraphWriter.Integer("axis", 0))
-                        .Import(_bench),
-                    table
-                )
-        );
-        Rejects(
-            "takes token IDs from 0 to 29, but 'ids' contains 30",
-            () =>
-                Train(
-                    "input_features: [{ name: input_ids, column: ids, type: vector }, { name: attention_mask, type: vector }]\n"
-                        + Label
-                        + From,
-                    start,
-                    unknown
-                )
-        );
-        Rejects(
-            "imported@1 cannot be trained, because it is truncated",
-            () => Train(All + Label + From, truncated)
-        );
-        Rejects(
-            "applies only to the fine-tuning of an imported",
-            () => _bench.Train(table, $"model: m\ndataset: memory\n{All}{Label}lora: 4", _observer)
-        );
-        Rejects(
-            "compute different values",
-            () =>
-                new TorchTrainingEngine(
-                    _texts,
-                    TimeProvider.System,
-                    reference: new OffByOnePercent()
-                ).Train(job, _observer)
-        );
-        Rejects(
-            "Set trainer.batch_size to",
-            () =>
-                TrainingBench
-                    .Engine(_texts)
-                    .Train(
-                        job with
-                        {
-                            Config = job.Config + "trainer: { batch_size: 65536 }",
-                            MemoryLimitBytes = 1 << 28,
-                        },
-                        _observer
-                    )
         );
         Assert.Empty(_observer.Points);
 

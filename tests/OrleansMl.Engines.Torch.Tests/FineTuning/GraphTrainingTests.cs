@@ -115,13 +115,11 @@ public sealed class GraphTrainingTests : IDisposable
         var outcome = Train(All + Label + From + Fit, start);
 
         Assert.Equal(1, Score(outcome, "accuracy"));
-        Assert.Contains(
-            outcome.Notes,
-            note =>
-                note.Contains(
-                    "gets a new head on the graph's tensor 'pooled'",
-                    StringComparison.Ordinal
-                )
+        Assert.Contains(outcome.Notes, note =>
+            note.Contains(
+                "gets a new head on the graph's tensor 'pooled'",
+                StringComparison.Ordinal
+            )
         );
         Assert.Contains(
             "The fine-tuned version does not return 'logits' of imported@1.",
@@ -134,9 +132,8 @@ public sealed class GraphTrainingTests : IDisposable
     public void A_new_class_extends_the_final_layer_and_forgetting_is_measured()
     {
         var before = TinyGraph.Texts(MemoryDataset.OfVersions(150));
-        var after = TinyGraph.Texts(
-            MemoryDataset.OfVersions(150, 50),
-            row => row < 150 ? row % 3 : 3
+        var after = TinyGraph.Texts(MemoryDataset.OfVersions(150, 50), row =>
+            row < 150 ? row % 3 : 3
         );
         var imported = TinyGraph
             .Encoder(3)
@@ -194,9 +191,8 @@ public sealed class GraphTrainingTests : IDisposable
             ],
             Changed(start, whole)
         );
-        Assert.All(
-            SafetensorsFile.Read(checkpoint).Tensors,
-            array => Assert.Matches(@"\.lora_(down|up)$|\.classifier\.", array.Name)
+        Assert.All(SafetensorsFile.Read(checkpoint).Tensors, array =>
+            Assert.Matches(@"\.lora_(down|up)$|\.classifier\.", array.Name)
         );
         Assert.Equal(TrainingBench.Sha256(whole.OnnxPath), TrainingBench.Sha256(resumed.OnnxPath));
     }
@@ -260,13 +256,11 @@ public sealed class GraphTrainingTests : IDisposable
             .Number("y", row => Math.Sin(row));
         var start = TinyGraph
             .Table(1)
-            .Import(
-                _bench,
-                signature =>
-                    signature with
-                    {
-                        Inputs = [signature.Inputs[0] with { Columns = ["b", "a"] }],
-                    }
+            .Import(_bench, signature =>
+                signature with
+                {
+                    Inputs = [signature.Inputs[0] with { Columns = ["b", "a"] }],
+                }
             );
 
         var outcome = Train(

@@ -35,24 +35,17 @@ internal sealed class TinyGraph
     public static MemoryDataset Texts(MemoryDataset rows, Func<int, int>? classOf = null)
     {
         classOf ??= row => row % 3;
-        return rows.Vector(
-                "input_ids",
-                Tokens,
-                row =>
-                    [
-                        .. Enumerable
-                            .Range(0, Tokens)
-                            .Select(i =>
-                                i == 0 ? 1f + classOf(row)
-                                : i < Length(row) ? 5 + (Noise(row, i) % 3)
-                                : 0
-                            ),
-                    ]
-            )
-            .Vector(
-                "attention_mask",
-                Tokens,
-                row => [.. Enumerable.Range(0, Tokens).Select(i => i < Length(row) ? 1f : 0)]
+        return rows.Vector("input_ids", Tokens, row => [
+                    .. Enumerable
+                        .Range(0, Tokens)
+                        .Select(i =>
+                            i == 0 ? 1f + classOf(row)
+                            : i < Length(row) ? 5 + (Noise(row, i) % 3)
+                            : 0
+                        ),
+                ])
+            .Vector("attention_mask", Tokens, row =>
+                [.. Enumerable.Range(0, Tokens).Select(i => i < Length(row) ? 1f : 0)]
             )
             .Text("label", row => new[] { "cat", "ant", "bee", "dog" }[classOf(row)])
             .Text("tags", row => new[] { "x,y", "y,z", "z,x", "x" }[classOf(row)])

@@ -54,10 +54,8 @@ public sealed class DemandTests
     public void A_peak_of_only_one_year_is_reported_but_not_repeated()
     {
         using var model = new TrainedForecast(
-            Sales(
-                1,
-                1200,
-                (_, day) => Noisy(Usual(day) * (day is { Year: 2023, Month: 12 } ? 3 : 1))
+            Sales(1, 1200, (_, day) =>
+                Noisy(Usual(day) * (day is { Year: 2023, Month: 12 } ? 3 : 1))
             ),
             "horizon: 14, methods: [theta]"
         );
@@ -84,21 +82,16 @@ public sealed class DemandTests
         sales = on switch
         {
             "true" => sales.Boolean("known", row => IsOn(DayOf(row, 300))),
-            "flyer" => sales.Text(
-                "known",
-                row =>
-                    IsOn(DayOf(row, 300)) ? on
-                    : row % 11 == 0 ? "sign"
-                    : off
-            ),
+            "flyer" => sales.Text("known", row => IsOn(DayOf(row, 300)) ? on
+                : row % 11 == 0 ? "sign"
+                : off),
             _ => sales.Number("known", row => IsOn(DayOf(row, 300)) ? 3.5 : 4.5),
         };
         using var model = new TrainedForecast(sales, WithKnown);
 
         foreach (var (item, lift) in lifts.Index())
-            AssertNear(
-                model.Next(item, off, on, on, on),
-                step => Usual(End.AddDays(step)) * (step > 1 ? lift : 1)
+            AssertNear(model.Next(item, off, on, on, on), step =>
+                Usual(End.AddDays(step)) * (step > 1 ? lift : 1)
             );
         Assert.Equal("known", Assert.Single(BlindSpots(model)).Column);
 
@@ -120,10 +113,8 @@ public sealed class DemandTests
             model.Next(request with { History = [.. history] }),
         ];
 
-        Assert.All(
-            forecasts,
-            forecast =>
-                AssertNear(forecast.Points, step => Usual(End.AddDays(step)) * (step == 3 ? 3 : 1))
+        Assert.All(forecasts, forecast =>
+            AssertNear(forecast.Points, step => Usual(End.AddDays(step)) * (step == 3 ? 3 : 1))
         );
         Assert.Null(forecasts[0].Note);
         Assert.Contains("known columns", forecasts[1].Note, StringComparison.Ordinal);
@@ -176,10 +167,8 @@ public sealed class DemandTests
         string note
     )
     {
-        var sales = Sales(
-            1,
-            300,
-            (_, day) => day.DayOfWeek is DayOfWeek.Sunday ? 0 : Noisy(size * Usual(day))
+        var sales = Sales(1, 300, (_, day) =>
+            day.DayOfWeek is DayOfWeek.Sunday ? 0 : Noisy(size * Usual(day))
         );
         using var model = new TrainedForecast(sales, "horizon: 7");
         double[] values = [.. model.Table.Series["0"].Values[..^1], -1];
@@ -220,13 +209,9 @@ public sealed class DemandTests
     )
     {
         var sales = Sales(2, 300, (_, day) => Noisy(Usual(day) * (day.Day <= 2 ? 2 : 1)))
-            .Number(
-                "known",
-                row =>
-                    row < 300 && row >= 300 - rows ? wrong
-                    : DayOf(row, 300).Day <= 2 ? on
-                    : off
-            );
+            .Number("known", row => row < 300 && row >= 300 - rows ? wrong
+                : DayOf(row, 300).Day <= 2 ? on
+                : off);
         using var model = new TrainedForecast(sales, WithKnown);
 
         AssertNear(model.Next(0, $"{off}", $"{on}"), step => step * Usual(End.AddDays(step)));
@@ -264,18 +249,13 @@ public sealed class DemandTests
     [Fact]
     public void Constant_short_and_new_series_and_missing_prices_have_forecasts()
     {
-        var sales = Sales(
-                4,
-                100,
-                (item, day) =>
-                    item switch
-                    {
-                        0 => 0,
-                        1 => 5,
-                        2 => day == End ? 7 : double.NaN,
-                        _ => Noisy(100),
-                    }
-            )
+        var sales = Sales(4, 100, (item, day) => item switch
+                {
+                    0 => 0,
+                    1 => 5,
+                    2 => day == End ? 7 : double.NaN,
+                    _ => Noisy(100),
+                })
             .Number("known", row => row % 9 == 0 ? double.NaN : 4 + _random.NextDouble());
         using var model = new TrainedForecast(sales, WithKnown);
 
@@ -288,17 +268,12 @@ public sealed class DemandTests
     [InlineData("horizon: 14, methods: [trees]")]
     public void Slow_items_get_their_mean_and_their_floor_among_other_series(string settings)
     {
-        var sales = Sales(
-            17,
-            200,
-            (item, day) =>
-                item switch
-                {
-                    < 8 => _random.NextDouble() < 0.2 ? 10 : 0,
-                    < 16 => Noisy(Usual(day)),
-                    _ => -Noisy(100),
-                }
-        );
+        var sales = Sales(17, 200, (item, day) => item switch
+            {
+                < 8 => _random.NextDouble() < 0.2 ? 10 : 0,
+                < 16 => Noisy(Usual(day)),
+                _ => -Noisy(100),
+            });
         using var model = new TrainedForecast(sales, settings);
 
         var slow = Enumerable.Range(0, 8).SelectMany(item => model.Next(item)).ToList();
@@ -306,9 +281,8 @@ public sealed class DemandTests
         Assert.Equal(0, slow.Min(point => point.Lower));
         Assert.InRange(slow.Average(point => point.Upper), 8, 13);
         AssertNear(model.Next(16), _ => -100);
-        Assert.Contains(
-            model.Outcome.Notes,
-            note => note.Contains("8 of 17 series", StringComparison.Ordinal)
+        Assert.Contains(model.Outcome.Notes, note =>
+            note.Contains("8 of 17 series", StringComparison.Ordinal)
         );
     }
 
@@ -379,14 +353,8 @@ public sealed class DemandTests
         Func<int, double> expected,
         double tolerance = 0.1
     ) =>
-        Assert.All(
-            points,
-            (point, i) =>
-                Assert.Equal(
-                    expected(i + 1),
-                    point.Value,
-                    1 + (tolerance * Math.Abs(expected(i + 1)))
-                )
+        Assert.All(points, (point, i) =>
+            Assert.Equal(expected(i + 1), point.Value, 1 + (tolerance * Math.Abs(expected(i + 1))))
         );
 
     private double Noisy(double mean) =>

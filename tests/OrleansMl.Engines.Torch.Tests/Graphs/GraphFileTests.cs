@@ -48,9 +48,8 @@ public sealed class GraphFileTests : IDisposable
             ["nested too deeply"] = () =>
                 Enumerable
                     .Range(0, 12)
-                    .Aggregate(
-                        Layer("y"),
-                        (inner, _) => new TestGraph().Node("If", "x", "y", ("then_branch", inner))
+                    .Aggregate(Layer("y"), (inner, _) =>
+                        new TestGraph().Node("If", "x", "y", ("then_branch", inner))
                     ),
             ["at most 100,000 can be trained"] = () =>
                 Enumerable

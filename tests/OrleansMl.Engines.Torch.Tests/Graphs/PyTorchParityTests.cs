@@ -30,21 +30,18 @@ public sealed class PyTorchParityTests(ExportedCases cases)
         Assert.Null(network.Graph.FindObstacle());
         AssertParity(network);
         Assert.Empty(weights.Select(weight => weight.Name).Except(network.Gradients.Keys));
-        Assert.All(
-            weights,
-            weight =>
-            {
-                // A tied embedding table has two names.
-                var origin = weight.Name.EndsWith("lm_head.weight", StringComparison.Ordinal)
-                    ? weight.Name
-                    : network.Recorded.FindMetadata(weight.Name)!;
-                Assert.StartsWith(
-                    origin[..(origin.LastIndexOf('.') + 1)],
-                    weight.Path,
-                    StringComparison.Ordinal
-                );
-            }
-        );
+        Assert.All(weights, weight =>
+        {
+            // A tied embedding table has two names.
+            var origin = weight.Name.EndsWith("lm_head.weight", StringComparison.Ordinal)
+                ? weight.Name
+                : network.Recorded.FindMetadata(weight.Name)!;
+            Assert.StartsWith(
+                origin[..(origin.LastIndexOf('.') + 1)],
+                weight.Path,
+                StringComparison.Ordinal
+            );
+        });
     }
 
     [Theory]
@@ -105,9 +102,8 @@ public sealed class PyTorchParityTests(ExportedCases cases)
 
         Assert.Equal(torch.ScalarType.Float32, actual.dtype);
         Assert.InRange(Error(actual, expected), 1e-6, 0.15);
-        Assert.All(
-            mixed.Parameters.Values.Where(weight => weight.requires_grad),
-            weight => Assert.True(double.IsFinite(Norm(weight.grad!)))
+        Assert.All(mixed.Parameters.Values.Where(weight => weight.requires_grad), weight =>
+            Assert.True(double.IsFinite(Norm(weight.grad!)))
         );
         Assert.InRange(
             Error(
@@ -174,9 +170,8 @@ public sealed class PyTorchParityTests(ExportedCases cases)
                 .Aggregate((sum, next) => sum + next)
                 .backward();
 
-        Assert.All(
-            actual.Zip(expected),
-            pair => Assert.InRange(Error(pair.First, pair.Second.detach()), 0, 1e-5)
+        Assert.All(actual.Zip(expected), pair =>
+            Assert.InRange(Error(pair.First, pair.Second.detach()), 0, 1e-5)
         );
         AssertSameGradients(separate, together);
 
@@ -208,14 +203,12 @@ public sealed class PyTorchParityTests(ExportedCases cases)
     {
         var weights = expected.Parameters.Where(weight => weight.Value.requires_grad).ToList();
         var minNorm = 1e-3 * weights.Max(weight => Norm(weight.Value.grad!));
-        Assert.All(
-            weights,
-            weight =>
-                Assert.InRange(
-                    Error(actual.Parameters[weight.Key].grad!, weight.Value.grad!, minNorm),
-                    0,
-                    Tolerance
-                )
+        Assert.All(weights, weight =>
+            Assert.InRange(
+                Error(actual.Parameters[weight.Key].grad!, weight.Value.grad!, minNorm),
+                0,
+                Tolerance
+            )
         );
     }
 

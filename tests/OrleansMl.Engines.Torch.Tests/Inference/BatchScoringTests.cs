@@ -150,10 +150,8 @@ public sealed class BatchScoringTests : IDisposable
             // The engines add in different orders, and the random encoder sums pixels into the thousands.
             var numbers = TensorValues.Numbers(served);
             var allowed = 1e-5 * Math.Max(1, numbers.Max(Math.Abs));
-            Assert.Equal(
-                numbers,
-                TensorValues.Numbers(scored),
-                (a, b) => Math.Abs(a - b) <= allowed
+            Assert.Equal(numbers, TensorValues.Numbers(scored), (a, b) =>
+                Math.Abs(a - b) <= allowed
             );
         }
     }
@@ -178,13 +176,11 @@ public sealed class BatchScoringTests : IDisposable
     private (ScoringModel Model, IReadOnlyList<InferenceTensor> Inputs) Create(string name) =>
         name switch
         {
-            "photos" => Encoder(
-                RandomEncoders.WriteImageEncoder(_bench.NewPath()),
-                row => RandomEncoders.Photo(row % 3, row)
+            "photos" => Encoder(RandomEncoders.WriteImageEncoder(_bench.NewPath()), row =>
+                RandomEncoders.Photo(row % 3, row)
             ),
-            "texts" => Encoder(
-                RandomEncoders.WriteTextEncoder(_bench.NewPath()),
-                row => System.Text.Encoding.UTF8.GetBytes(RandomEncoders.Sentence(row % 3, row))
+            "texts" => Encoder(RandomEncoders.WriteTextEncoder(_bench.NewPath()), row =>
+                System.Text.Encoding.UTF8.GetBytes(RandomEncoders.Sentence(row % 3, row))
             ),
             "cnn" => Train(
                 Examples.Corners(40, 20, 20),

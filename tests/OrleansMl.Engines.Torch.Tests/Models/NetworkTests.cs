@@ -89,10 +89,8 @@ public sealed class NetworkTests
         }
         Assert.All(losses, value => Assert.True(float.IsFinite(value)));
         Assert.True(losses[^5..].Average() < losses[0], $"{losses[0]} → {losses[^1]}");
-        Assert.All(
-            parameters.All.Zip(before),
-            pair =>
-                Assert.False(pair.First.ToArray().SequenceEqual(pair.Second), pair.First.Spec.Name)
+        Assert.All(parameters.All.Zip(before), pair =>
+            Assert.False(pair.First.ToArray().SequenceEqual(pair.Second), pair.First.Spec.Name)
         );
     }
 

@@ -28,56 +28,40 @@ internal static class PlanTables
         switch (input.Transform)
         {
             case ImageTransform image:
-                dataset.Image(
-                    input.Column,
-                    image.Height,
-                    image.Width,
-                    image.Channels,
-                    _ =>
-                    {
-                        var pixels = new byte[image.Height * image.Width * image.Channels];
-                        random.NextBytes(pixels);
-                        return pixels;
-                    }
-                );
+                dataset.Image(input.Column, image.Height, image.Width, image.Channels, _ =>
+                {
+                    var pixels = new byte[image.Height * image.Width * image.Channels];
+                    random.NextBytes(pixels);
+                    return pixels;
+                });
                 break;
             case NumberTransform:
-                dataset.Number(
-                    input.Column,
-                    _ => random.Next(6) == 0 ? double.NaN : random.NextDouble() * 8
+                dataset.Number(input.Column, _ =>
+                    random.Next(6) == 0 ? double.NaN : random.NextDouble() * 8
                 );
                 break;
             case BinaryTransform:
-                dataset.Boolean(
-                    input.Column,
-                    _ => random.Next(6) == 0 ? null : random.Next(2) == 0
+                dataset.Boolean(input.Column, _ =>
+                    random.Next(6) == 0 ? null : random.Next(2) == 0
                 );
                 break;
             case VectorTransform vector:
-                dataset.Vector(
-                    input.Column,
-                    vector.Length,
-                    _ =>
-                        [.. Enumerable.Range(0, vector.Length).Select(_ => random.NextSingle() * 4)]
+                dataset.Vector(input.Column, vector.Length, _ =>
+                    [.. Enumerable.Range(0, vector.Length).Select(_ => random.NextSingle() * 4)]
                 );
                 break;
             case CategoryTransform { FromInteger: true } category:
-                dataset.Integer(
-                    input.Column,
-                    _ => random.Next(5) == 0 ? 999 : long.Parse(Pick(category.Values, random))
+                dataset.Integer(input.Column, _ =>
+                    random.Next(5) == 0 ? 999 : long.Parse(Pick(category.Values, random))
                 );
                 break;
             case CategoryTransform category:
-                dataset.Text(
-                    input.Column,
-                    _ =>
-                        random.Next(6) switch
-                        {
-                            0 => null,
-                            1 => "unknown to it",
-                            _ => Pick(category.Values, random),
-                        }
-                );
+                dataset.Text(input.Column, _ => random.Next(6) switch
+                    {
+                        0 => null,
+                        1 => "unknown to it",
+                        _ => Pick(category.Values, random),
+                    });
                 break;
         }
     }

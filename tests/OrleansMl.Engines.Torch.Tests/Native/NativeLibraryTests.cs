@@ -115,8 +115,7 @@ public sealed class NativeLibraryTests : IDisposable
 
     private static string PackagedLibrary()
     {
-        var packages =
-            Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+        var packages = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
             ?? Path.Combine(
                 Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
                 ".nuget/packages"

@@ -70,9 +70,8 @@ public sealed class OnlineTrainingTests : IDisposable
         Assert.False(Train(events, observer).HandedOver);
         Assert.Equal([1000L, 2000L], events.Versions.Select(version => version.Progress!.Step));
         Assert.All(events.Versions, version => Assert.True(File.Exists(version.OnnxPath)));
-        Assert.All(
-            events.Versions,
-            version => Assert.True(version.Evaluations[0].Metrics["accuracy"] > 0.9)
+        Assert.All(events.Versions, version =>
+            Assert.True(version.Evaluations[0].Metrics["accuracy"] > 0.9)
         );
     }
 
@@ -169,9 +168,8 @@ public sealed class OnlineTrainingTests : IDisposable
             },
             observer
         ).Notes;
-        Assert.Contains(
-            notes,
-            note => note.StartsWith("7 events were skipped because topic", StringComparison.Ordinal)
+        Assert.Contains(notes, note =>
+            note.StartsWith("7 events were skipped because topic", StringComparison.Ordinal)
         );
         Assert.Contains(
             "Trained on 2,997 of 3,000 events from people; the others have a missing or unknown value for 'old'.",
@@ -280,13 +278,11 @@ public sealed class OnlineTrainingTests : IDisposable
         );
 
         TrainingBench.CheckExport(outcome);
-        Assert.Contains(
-            outcome.Notes,
-            note =>
-                note.StartsWith(
-                    "Trained on 19 of 20 events from t; the others have a missing or unknown value for 'odd', or a missing or invalid input",
-                    StringComparison.Ordinal
-                )
+        Assert.Contains(outcome.Notes, note =>
+            note.StartsWith(
+                "Trained on 19 of 20 events from t; the others have a missing or unknown value for 'odd', or a missing or invalid input",
+                StringComparison.Ordinal
+            )
         );
     }
 

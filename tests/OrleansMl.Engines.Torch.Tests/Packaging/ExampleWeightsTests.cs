@@ -49,9 +49,11 @@ public sealed class ExampleWeightsTests : IDisposable
             start,
             [
                 .. accidents[0]
-                    .Zip(
-                        package.Manifest.Inputs,
-                        (tensor, input) => tensor with { Name = input.Name }
+                    .Zip(package.Manifest.Inputs, (tensor, input) =>
+                        tensor with
+                        {
+                            Name = input.Name,
+                        }
                     ),
             ],
             accidents[0]

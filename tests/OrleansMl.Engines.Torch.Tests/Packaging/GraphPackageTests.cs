@@ -96,13 +96,11 @@ public sealed class GraphPackageTests : IDisposable
             _bench.NewPath(),
             TinyGraph
                 .Table(1)
-                .Import(
-                    _bench,
-                    signature =>
-                        signature with
-                        {
-                            Inputs = [signature.Inputs[0] with { Columns = ["a", "b"] }],
-                        }
+                .Import(_bench, signature =>
+                    signature with
+                    {
+                        Inputs = [signature.Inputs[0] with { Columns = ["a", "b"] }],
+                    }
                 ),
             "output_features: [{ name: Y, type: number }, { name: late, type: binary }, { name: topics, type: tags, classes: [x, y] }, { name: stars, type: ordinal, classes: ['1', '2', '3'] }]"
         );

@@ -117,9 +117,11 @@ public sealed class NetworkPackageTests : IDisposable
             StartOf(trained),
             request,
             [
-                .. request.Zip(
-                    package.Manifest.Inputs,
-                    (tensor, input) => tensor with { Name = input.Tensor! }
+                .. request.Zip(package.Manifest.Inputs, (tensor, input) =>
+                    tensor with
+                    {
+                        Name = input.Tensor!,
+                    }
                 ),
             ]
         );

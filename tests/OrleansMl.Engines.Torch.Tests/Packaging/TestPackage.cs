@@ -129,15 +129,13 @@ internal sealed class TestPackage
             Weights = Weights.ConvertAll(weight =>
                 weight with
                 {
-                    Values =
-                        outputs.GetValueOrDefault($"statistic/{weight.Name}")
+                    Values = outputs.GetValueOrDefault($"statistic/{weight.Name}")
                         ??
                         [
                             .. weight
                                 .Values.ToArray()
-                                .Zip(
-                                    outputs[$"gradient/{weight.Name}"],
-                                    (value, gradient) => value - (rate * gradient)
+                                .Zip(outputs[$"gradient/{weight.Name}"], (value, gradient) =>
+                                    value - (rate * gradient)
                                 ),
                         ],
                 }
@@ -180,14 +178,10 @@ internal sealed class TestPackage
         var local = Run(Manifest.Inference, examples);
         using var session = TrainingBench.Reference.Load(version.OnnxPath, Package.Signature);
         Assert.NotEmpty(local);
-        Assert.All(
-            session.Run(request, [.. local.Keys]),
-            served =>
-                Assert.Equal(
-                    local[served.Name],
-                    PackageGraphs.FloatsOf(served),
-                    (a, b) => Math.Abs(a - b) < 1e-4 * (1 + Math.Abs(a))
-                )
+        Assert.All(session.Run(request, [.. local.Keys]), served =>
+            Assert.Equal(local[served.Name], PackageGraphs.FloatsOf(served), (a, b) =>
+                Math.Abs(a - b) < 1e-4 * (1 + Math.Abs(a))
+            )
         );
     }
 

@@ -36,29 +36,26 @@ public sealed class ImageDecoderTests : IDisposable
         var photos = _folder.GetFiles().Where(file => file.Extension != ".raw").ToList();
 
         Assert.Equal(33, photos.Count);
-        Assert.All(
-            photos,
-            photo =>
+        Assert.All(photos, photo =>
+        {
+            var file = File.ReadAllBytes(photo.FullName);
+            foreach (var (variant, resize) in Variants)
             {
-                var file = File.ReadAllBytes(photo.FullName);
-                foreach (var (variant, resize) in Variants)
-                {
-                    var pixels = new byte[resize.Length()];
-                    ImageDecoder.Decode(file, photo.Name, resize, pixels);
-                    var error = File.ReadAllBytes($"{photo.FullName}.{variant}.raw")
-                        .Zip(pixels, (a, b) => Math.Abs(a - b))
-                        .Average();
-                    Assert.True(error < 1, $"{variant}: the mean difference is {error} of 255");
-                }
-
-                foreach (var percent in (int[])[20, 50, 80])
-                    Assert.Contains(
-                        "truncated",
-                        Rejection(file[..(file.Length * percent / 100)]),
-                        StringComparison.Ordinal
-                    );
+                var pixels = new byte[resize.Length()];
+                ImageDecoder.Decode(file, photo.Name, resize, pixels);
+                var error = File.ReadAllBytes($"{photo.FullName}.{variant}.raw")
+                    .Zip(pixels, (a, b) => Math.Abs(a - b))
+                    .Average();
+                Assert.True(error < 1, $"{variant}: the mean difference is {error} of 255");
             }
-        );
+
+            foreach (var percent in (int[])[20, 50, 80])
+                Assert.Contains(
+                    "truncated",
+                    Rejection(file[..(file.Length * percent / 100)]),
+                    StringComparison.Ordinal
+                );
+        });
     }
 
     [Fact]

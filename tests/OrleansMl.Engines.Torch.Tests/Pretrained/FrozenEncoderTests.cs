@@ -128,13 +128,11 @@ public sealed class FrozenEncoderTests : IDisposable
     public void A_run_counts_the_texts_that_its_encoder_truncates()
     {
         var data = Data(80)
-            .Text(
-                "essay",
-                row =>
-                    string.Join(
-                        ' ',
-                        Enumerable.Repeat(RandomEncoders.Colors[ColorOf(row)], row < 5 ? 17 : 3)
-                    )
+            .Text("essay", row =>
+                string.Join(
+                    ' ',
+                    Enumerable.Repeat(RandomEncoders.Colors[ColorOf(row)], row < 5 ? 17 : 3)
+                )
             );
 
         var outcome = Train(
@@ -183,9 +181,8 @@ public sealed class FrozenEncoderTests : IDisposable
     {
         File.WriteAllText(_cache, "not a folder");
 
-        Assert.Contains(
-            Train(Data(80), Note).Notes,
-            note => note.Contains("could not be cached", StringComparison.Ordinal)
+        Assert.Contains(Train(Data(80), Note).Notes, note =>
+            note.Contains("could not be cached", StringComparison.Ordinal)
         );
     }
 

@@ -42,10 +42,8 @@ public sealed class OpsetUpgradeTests
         OpsetUpgrade.Apply(upgraded, opset);
 
         Assert.Equal(opset, upgraded.Opset);
-        Assert.Equal(
-            Run(OnnxModel.Of(graph.Proto)),
-            Run(upgraded),
-            (a, b) => Math.Abs(a - b) < 1e-4
+        Assert.Equal(Run(OnnxModel.Of(graph.Proto)), Run(upgraded), (a, b) =>
+            Math.Abs(a - b) < 1e-4
         );
     }
 

@@ -64,9 +64,8 @@ public sealed class PrivateTrainingTests : IDisposable
             Encoding.UTF8.GetString(File.ReadAllBytes(outcome.OnnxPath)),
             .. golden.Inputs.Select(input => Encoding.UTF8.GetString(input.Data.Span)),
         ];
-        Assert.All(
-            published,
-            text => Assert.DoesNotContain(Secret, text, StringComparison.Ordinal)
+        Assert.All(published, text =>
+            Assert.DoesNotContain(Secret, text, StringComparison.Ordinal)
         );
     }
 
@@ -117,9 +116,8 @@ public sealed class PrivateTrainingTests : IDisposable
         var random = new SecureRandom();
         var samples = Enumerable.Range(0, 20_000).Select(_ => random.Sample(20, 0.2)).ToList();
 
-        Assert.All(
-            Enumerable.Range(0, 20),
-            row => Assert.InRange(samples.Count(s => s.Contains(row)), 3_600, 4_400)
+        Assert.All(Enumerable.Range(0, 20), row =>
+            Assert.InRange(samples.Count(s => s.Contains(row)), 3_600, 4_400)
         );
         Assert.InRange(samples.Average(s => Math.Pow(s.Count - 4, 2)), 2.9, 3.5);
         Assert.Equal([0, 1, 2], random.Sample(3, 1));

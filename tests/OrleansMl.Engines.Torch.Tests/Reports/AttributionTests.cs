@@ -93,16 +93,14 @@ public sealed class AttributionTests : IDisposable
                     .. Enumerable.Range(0, 1 << values.Length).Select(mask => ValueOf(row, mask)),
                 ];
                 Assert.Equal(subsets[0], shap!.Bases[row], 1e-3);
-                Assert.All(
-                    values,
-                    (value, column) => Assert.Equal(Shapley(subsets, column), value, 1e-3)
+                Assert.All(values, (value, column) =>
+                    Assert.Equal(Shapley(subsets, column), value, 1e-3)
                 );
             }
 
             double ValueOf(int row, int mask) =>
-                Predict(
-                        all.Length - 4,
-                        (other, column) => (mask >> column & 1) == 1 ? row : other + 4
+                Predict(all.Length - 4, (other, column) =>
+                        (mask >> column & 1) == 1 ? row : other + 4
                     )
                     .Average(score);
 
@@ -158,16 +156,13 @@ public sealed class AttributionTests : IDisposable
 
         var logits = network.Predict(assembler.Assemble([.. Enumerable.Range(0, 40)]))[2].detach();
         Assert.Equal(35, result.Rows.Count);
-        Assert.All(
-            result.Rows,
-            (row, i) =>
-            {
-                Assert.Equal(logits[i, i % 3].item<float>(), row.Score, 1e-5);
-                Assert.Equal(row.Score, result.Activations[i][i % 3], 1e-5);
-                Assert.Equal(plan.Inputs.Count, row.Inputs.Count(value => value != 0));
-                Assert.Equal(row.Score - row.Baseline, row.Inputs.Sum(), 1e-5);
-            }
-        );
+        Assert.All(result.Rows, (row, i) =>
+        {
+            Assert.Equal(logits[i, i % 3].item<float>(), row.Score, 1e-5);
+            Assert.Equal(row.Score, result.Activations[i][i % 3], 1e-5);
+            Assert.Equal(plan.Inputs.Count, row.Inputs.Count(value => value != 0));
+            Assert.Equal(row.Score - row.Baseline, row.Inputs.Sum(), 1e-5);
+        });
     }
 
     private static double Shapley(double[] subsets, int column)

@@ -88,21 +88,12 @@ public sealed class GraphReportTests
         var file = TinyGraph
             .Convolutional(Examples.Side, 4)
             .WithUnusedInput("extra")
-            .Import(
-                bench.Training,
-                signature =>
-                    signature with
-                    {
-                        Inputs =
-                        [
-                            signature.Inputs[0] with
-                            {
-                                Column = "image",
-                            },
-                            signature.Inputs[1],
-                        ],
-                        ClassLabels = ["0", "1", "2", "3"],
-                    }
+            .Import(bench.Training, signature =>
+                signature with
+                {
+                    Inputs = [signature.Inputs[0] with { Column = "image" }, signature.Inputs[1]],
+                    ClassLabels = ["0", "1", "2", "3"],
+                }
             );
         var context = bench.Import(file);
 
@@ -184,9 +175,8 @@ public sealed class GraphReportTests
             .Range(0, TinyGraph.Tokens)
             .Select(position => values.Chunk(TinyGraph.Tokens).Sum(row => row[position]))
             .ToList();
-        Assert.All(
-            totals.Skip(1),
-            total => Assert.True(totals[0] > 3 * Math.Abs(total), string.Join(", ", totals))
+        Assert.All(totals.Skip(1), total =>
+            Assert.True(totals[0] > 3 * Math.Abs(total), string.Join(", ", totals))
         );
         Assert.All(ids.Zip(values), token => Assert.Equal(token.First == 0, token.Second == 0));
         Assert.Equal(
@@ -205,9 +195,8 @@ public sealed class GraphReportTests
         Assert.Equal(0, Metric(report, "unused_features"));
         AssertNote(report, "as masks or integers: 'attention_mask'");
         AssertNote(report, "were not attacked: 'input_ids', 'attention_mask'");
-        Assert.DoesNotContain(
-            report.Notes,
-            note => note.Contains("rejects", StringComparison.Ordinal)
+        Assert.DoesNotContain(report.Notes, note =>
+            note.Contains("rejects", StringComparison.Ordinal)
         );
     }
 
@@ -279,13 +268,11 @@ public sealed class GraphReportTests
         var context = bench.Import(
             TinyGraph
                 .Table(1, middle, domain)
-                .Import(
-                    bench.Training,
-                    signature =>
-                        signature with
-                        {
-                            Inputs = [signature.Inputs[0] with { Columns = ["a", "b"] }],
-                        }
+                .Import(bench.Training, signature =>
+                    signature with
+                    {
+                        Inputs = [signature.Inputs[0] with { Columns = ["a", "b"] }],
+                    }
                 )
         );
         if (context.Graph is { } graph)
@@ -309,9 +296,8 @@ public sealed class GraphReportTests
                 && note.Contains(reason, StringComparison.Ordinal)
             )
         );
-        Assert.DoesNotContain(
-            report.Metrics,
-            metric => metric.Name is "pgd_mae" or "ig_completeness_error"
+        Assert.DoesNotContain(report.Metrics, metric =>
+            metric.Name is "pgd_mae" or "ig_completeness_error"
         );
     }
 
@@ -322,9 +308,11 @@ public sealed class GraphReportTests
         var context = bench.Import(
             TinyGraph
                 .Encoder(3)
-                .Import(
-                    bench.Training,
-                    signature => signature with { ClassLabels = ["ant", "bee", "cat"] }
+                .Import(bench.Training, signature =>
+                    signature with
+                    {
+                        ClassLabels = ["ant", "bee", "cat"],
+                    }
                 )
         );
         var rows = context.Evaluated.Take([0, 1]);
@@ -343,13 +331,9 @@ public sealed class GraphReportTests
             .Number("c", row => Draw(row, 2))
             .Vector("v", 2, row => [(float)Draw(row, 3), (float)Draw(row, 4)])
             .Boolean("above", row => Draw(row, 0) > 0)
-            .Text(
-                "side",
-                row =>
-                    Draw(row, 0) > 0.3 ? "right"
-                    : Draw(row, 1) > 0 ? "top"
-                    : "bottom"
-            )
+            .Text("side", row => Draw(row, 0) > 0.3 ? "right"
+                : Draw(row, 1) > 0 ? "top"
+                : "bottom")
             .Number("sum", row => 50 + (8 * Draw(row, 0)) + Draw(row, 3));
 
         static double Draw(int row, int column) =>

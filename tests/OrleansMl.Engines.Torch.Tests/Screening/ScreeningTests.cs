@@ -77,27 +77,22 @@ public sealed class ScreeningTests : IDisposable
         int[] wrong = [.. Enumerable.Range(0, dataset.Rows).Where(row => row % 20 == 11)];
         dataset
             .Number("size", row => (row % 3) + (0.8 * random.NextDouble()))
-            .Text(
-                "note",
-                row =>
-                    $"order {row} is about topic{(random.NextDouble() < 0.7 ? row % 3 : 9)} again"
+            .Text("note", row =>
+                $"order {row} is about topic{(random.NextDouble() < 0.7 ? row % 3 : 9)} again"
             )
-            .Text(
-                "label",
-                row => row == 5 ? null : classes[(row + (wrong.Contains(row) ? 1 : 0)) % 3]
+            .Text("label", row =>
+                row == 5 ? null : classes[(row + (wrong.Contains(row) ? 1 : 0)) % 3]
             );
 
         var (result, folder) = Screen(dataset);
 
         var first = result.Top.Take(wrong.Length).ToList();
         Assert.Equal(wrong, first.Select(row => (int)row.Row).Order());
-        Assert.All(
-            first,
-            row =>
-                Assert.Equal(
-                    (classes[row.Row % 3], SuspectReason.Mislabeled),
-                    (row.SuggestedLabel, row.Reason!.Value)
-                )
+        Assert.All(first, row =>
+            Assert.Equal(
+                (classes[row.Row % 3], SuspectReason.Mislabeled),
+                (row.SuggestedLabel, row.Reason!.Value)
+            )
         );
         Assert.InRange(result.Mislabeled, wrong.Length, 2 * wrong.Length);
         var flagged = result.Top.Take(result.Mislabeled).ToList();

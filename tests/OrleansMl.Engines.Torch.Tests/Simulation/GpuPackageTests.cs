@@ -32,22 +32,19 @@ public sealed class GpuPackageTests : IDisposable
     {
         var package = Build(TinyGraph.Encoder(3, dropout: true));
 
-        StrictPackage.Use(
-            package,
-            strict =>
-            {
-                var steps = Enumerable
-                    .Range(0, 2)
-                    .Select(_ => strict.Run(package.Manifest.Training, Texts).Actual!)
-                    .ToList();
+        StrictPackage.Use(package, strict =>
+        {
+            var steps = Enumerable
+                .Range(0, 2)
+                .Select(_ => strict.Run(package.Manifest.Training, Texts).Actual!)
+                .ToList();
 
-                Assert.Empty(strict.Gpu.Warnings);
-                Assert.NotEqual(
-                    steps[0].SelectMany(PackageGraphs.FloatsOf),
-                    steps[1].SelectMany(PackageGraphs.FloatsOf)
-                );
-            }
-        );
+            Assert.Empty(strict.Gpu.Warnings);
+            Assert.NotEqual(
+                steps[0].SelectMany(PackageGraphs.FloatsOf),
+                steps[1].SelectMany(PackageGraphs.FloatsOf)
+            );
+        });
     }
 
     [Fact]
@@ -55,20 +52,17 @@ public sealed class GpuPackageTests : IDisposable
     {
         var package = Build(TinyGraph.Encoder(3));
 
-        StrictPackage.Use(
-            package,
-            strict =>
-            {
-                Assert.Null(strict.Run(package.Manifest.Training, Texts, Scale).Actual);
-                Assert.Null(strict.Run(package.Manifest.Training, Texts).Actual);
-                Assert.NotNull(strict.Run(package.Manifest.Evaluation, Texts).Actual);
-                Assert.Contains(
-                    "differ from ONNX Runtime's",
-                    Assert.Single(strict.Gpu.Warnings),
-                    StringComparison.Ordinal
-                );
-            }
-        );
+        StrictPackage.Use(package, strict =>
+        {
+            Assert.Null(strict.Run(package.Manifest.Training, Texts, Scale).Actual);
+            Assert.Null(strict.Run(package.Manifest.Training, Texts).Actual);
+            Assert.NotNull(strict.Run(package.Manifest.Evaluation, Texts).Actual);
+            Assert.Contains(
+                "differ from ONNX Runtime's",
+                Assert.Single(strict.Gpu.Warnings),
+                StringComparison.Ordinal
+            );
+        });
 
         static InferenceTensor Scale(InferenceTensor output) =>
             Tensor(

@@ -27,41 +27,38 @@ internal sealed class StrictPackage(TestPackage package, GpuPackage gpu)
 
     /// <summary>Requires that the graphs of training give ONNX Runtime's outputs on the device, before and after some steps.</summary>
     public static void AssertAgrees(TestPackage package, IReadOnlyList<InferenceTensor> examples) =>
-        Use(
-            package,
-            strict =>
+        Use(package, strict =>
+        {
+            var manifest = package.Manifest;
+            for (var pass = 0; pass < 2; pass++)
             {
-                var manifest = package.Manifest;
-                for (var pass = 0; pass < 2; pass++)
-                {
-                    foreach (
-                        var graph in new[]
-                        {
-                            manifest.Features,
-                            manifest.Training,
-                            manifest.Evaluation,
-                        }.OfType<DeviceFile>()
-                    )
+                foreach (
+                    var graph in new[]
                     {
-                        var (expected, actual) = strict.Run(graph, examples);
-                        Assert.Empty(strict.Gpu.Warnings);
-                        Assert.Equal(
-                            expected.SelectMany(PackageGraphs.FloatsOf),
-                            actual!.SelectMany(PackageGraphs.FloatsOf),
-                            (a, b) => Math.Abs(a - b) < 1e-4 * (1 + Math.Abs(a))
-                        );
-                    }
-                    package.Train(examples, steps: 2, rate: 0.1f);
+                        manifest.Features,
+                        manifest.Training,
+                        manifest.Evaluation,
+                    }.OfType<DeviceFile>()
+                )
+                {
+                    var (expected, actual) = strict.Run(graph, examples);
+                    Assert.Empty(strict.Gpu.Warnings);
+                    Assert.Equal(
+                        expected.SelectMany(PackageGraphs.FloatsOf),
+                        actual!.SelectMany(PackageGraphs.FloatsOf),
+                        (a, b) => Math.Abs(a - b) < 1e-4 * (1 + Math.Abs(a))
+                    );
                 }
-
-                // The graphs share the frozen tensors.
-                Assert.InRange(
-                    strict.Gpu.FrozenBytes,
-                    Math.Min(1, manifest.Frozen.Count),
-                    manifest.Frozen.Sum(file => file.Bytes)
-                );
+                package.Train(examples, steps: 2, rate: 0.1f);
             }
-        );
+
+            // The graphs share the frozen tensors.
+            Assert.InRange(
+                strict.Gpu.FrozenBytes,
+                Math.Min(1, manifest.Frozen.Count),
+                manifest.Frozen.Sum(file => file.Bytes)
+            );
+        });
 
     /// <summary>Returns a graph's outputs in ONNX Runtime, and on the device unless it declines.</summary>
     /// <param name="distort">Changes what the package is told that ONNX Runtime computed.</param>
@@ -78,11 +75,8 @@ internal sealed class StrictPackage(TestPackage package, GpuPackage gpu)
         var expected = OnCpu(graph, inputs);
         return (
             expected,
-            gpu.Run(
-                graph,
-                inputs,
-                [.. expected.Select(output => output.Name)],
-                () => [.. expected.Select(distort ?? (same => same))]
+            gpu.Run(graph, inputs, [.. expected.Select(output => output.Name)], () =>
+                [.. expected.Select(distort ?? (same => same))]
             )
         );
     }

@@ -52,10 +52,8 @@ public sealed class ColumnMeaningTests : IDisposable
             )
         );
         Assert.InRange(loads[0], -0.01, 0.01);
-        Assert.Equal(
-            [1, 1],
-            loads[1..].Select(load => load - loads[0]),
-            (x, y) => Math.Abs(x - y) < 0.02
+        Assert.Equal([1, 1], loads[1..].Select(load => load - loads[0]), (x, y) =>
+            Math.Abs(x - y) < 0.02
         );
     }
 

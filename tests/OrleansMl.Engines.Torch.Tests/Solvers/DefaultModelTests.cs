@@ -26,17 +26,14 @@ public sealed class DefaultModelTests
         var random = new Random(1);
         var data = new MemoryDataset(400)
             .Text("text", row => string.Join(' ', Enumerable.Range(0, 6).Select(i => Word(row, i))))
-            .Number(
-                "x",
-                row => cause.StartsWith("band", StringComparison.Ordinal) ? row : random.Next(400)
+            .Number("x", row =>
+                cause.StartsWith("band", StringComparison.Ordinal) ? row : random.Next(400)
             )
             .Integer("label", Label);
         var config = TrainingConfigParser.Parse(Config("auto", type));
 
-        var resolved = AutoModelType.Resolve(
-            config,
-            data.Manifest,
-            columns => data.ReadShard("0", data.Manifest.Schema, columns)
+        var resolved = AutoModelType.Resolve(config, data.Manifest, columns =>
+            data.ReadShard("0", data.Manifest.Schema, columns)
         );
 
         Assert.Equal(expected, TrainingConfigParser.Parse(resolved.Source).ModelType);
@@ -99,15 +96,12 @@ public sealed class DefaultModelTests
         using var observer = new RecordingObserver();
         var random = new Random(1);
         var data = new MemoryDataset(30_000, test: 30_000)
-            .Vector(
-                "x",
-                4,
-                row =>
-                    [
-                        .. Enumerable
-                            .Range(0, 4)
-                            .Select(_ => Noise() + (row % 500 == 0 && row % 2_500 != 0 ? 6 : 0)),
-                    ]
+            .Vector("x", 4, row =>
+                [
+                    .. Enumerable
+                        .Range(0, 4)
+                        .Select(_ => Noise() + (row % 500 == 0 && row % 2_500 != 0 ? 6 : 0)),
+                ]
             )
             .Boolean("label", row => row % 500 == 0);
 

@@ -78,12 +78,8 @@ public sealed class DualAscentTests
             ClassWeights = [.. Enumerable.Range(0, Classes).Select(k => 1f + (k % 2))],
         };
         var passes = 0;
-        var solver = new SolvedHead(
-            head,
-            new TargetColumn.Category(classes),
-            design,
-            penalty,
-            () => passes++
+        var solver = new SolvedHead(head, new TargetColumn.Category(classes), design, penalty, () =>
+            passes++
         );
         var weights = new double[Classes * Terms];
         var biases = new double[Classes];

@@ -93,9 +93,8 @@ public sealed class ManyValuesTests : IDisposable
             "input_features: [{ name: id, type: category, preprocessing: { max_values: 12000 } }]"
         );
 
-        Assert.Contains(
-            outcome.Notes,
-            note => note.Contains("25% of the training rows (12,000)", StringComparison.Ordinal)
+        Assert.Contains(outcome.Notes, note =>
+            note.Contains("25% of the training rows (12,000)", StringComparison.Ordinal)
         );
     }
 
@@ -114,9 +113,8 @@ public sealed class ManyValuesTests : IDisposable
         var counts = new ValueCounter("id", 20) { MaxBytes = 32_000 }.Count(() => values);
 
         Assert.InRange(counts.Count, 20, 500);
-        Assert.All(
-            values.CountBy(value => value).Where(value => value.Value > 1),
-            value => Assert.Equal(value.Value, counts[value.Key])
+        Assert.All(values.CountBy(value => value).Where(value => value.Value > 1), value =>
+            Assert.Equal(value.Value, counts[value.Key])
         );
     }
 
@@ -165,9 +163,8 @@ public sealed class ManyValuesTests : IDisposable
             .Engine(data, new TorchTrainingOptions { DatasetMemoryShare = 1e-9 })
             .Train(job, observer);
 
-        Assert.Contains(
-            streamed.Notes,
-            note => note.Contains("streamed", StringComparison.Ordinal)
+        Assert.Contains(streamed.Notes, note =>
+            note.Contains("streamed", StringComparison.Ordinal)
         );
         Assert.InRange(Rmse(streamed), 0, Rmse(Train(data, keys)) + 0.15);
         TrainingBench.CheckExport(streamed);

@@ -111,19 +111,13 @@ public sealed class NewtonTrainerTests : IDisposable
     {
         // The classes differ only in one pixel's blue channel.
         var data = new MemoryDataset(300, 0, 100)
-            .Image(
-                "image",
-                3,
-                2,
-                3,
-                row =>
-                {
-                    var pixels = new byte[18];
-                    new Random(row).NextBytes(pixels);
-                    pixels[11] = (byte)(row % 2 == 0 ? 255 : 0);
-                    return pixels;
-                }
-            )
+            .Image("image", 3, 2, 3, row =>
+            {
+                var pixels = new byte[18];
+                new Random(row).NextBytes(pixels);
+                pixels[11] = (byte)(row % 2 == 0 ? 255 : 0);
+                return pixels;
+            })
             .Integer("side", row => row % 2);
 
         var outcome = _bench.Train(
@@ -194,9 +188,8 @@ public sealed class NewtonTrainerTests : IDisposable
                 .Number("a", row => row % 7)
                 .Number("b", row => row % 5)
                 .Text("city", row => row % 2 == 0 ? "rom" : "wien")
-                .Number(
-                    "number",
-                    row => row >= train && row < train + gaps ? double.NaN : 50 + (row % 7)
+                .Number("number", row =>
+                    row >= train && row < train + gaps ? double.NaN : 50 + (row % 7)
                 );
 
         var with = _bench.Train(Line(35, 70), Of("number", "number"), _observer);
@@ -216,10 +209,8 @@ public sealed class NewtonTrainerTests : IDisposable
 
         var last = outcome.Progress!.Step;
         Assert.Equal(last, outcome.Progress.TotalSteps);
-        Assert.DoesNotContain(
-            _observer.Progress,
-            progress =>
-                progress.Step > 0 && progress.Step < last && progress.Step >= progress.TotalSteps
+        Assert.DoesNotContain(_observer.Progress, progress =>
+            progress.Step > 0 && progress.Step < last && progress.Step >= progress.TotalSteps
         );
     }
 
@@ -292,12 +283,8 @@ public sealed class NewtonTrainerTests : IDisposable
             .Text("city", i => cities[i % 3])
             .Number("number", i => (2 * A(i)) - B(i) + (i % 3 == 1 ? 4 : 0) + Math.Cos(5 * i))
             .Boolean("flag", i => Score(i) > 0.3)
-            .Text(
-                "kind",
-                i =>
-                    Score(i) > 1 ? "high"
-                    : Score(i) > -1 ? "mid"
-                    : "low"
-            );
+            .Text("kind", i => Score(i) > 1 ? "high"
+                : Score(i) > -1 ? "mid"
+                : "low");
     }
 }

@@ -39,35 +39,31 @@ public sealed class TextTokenizerTests
             var files = Directory.GetFiles(folder, "*.tokenizer.json");
 
             Assert.Equal((10_000, 9), (texts.Length, files.Length));
-            Assert.All(
-                files,
-                file =>
-                {
-                    var tokenizer = TextTokenizer.Parse(File.ReadAllText(file));
-                    var expected = Read<int[][]>(
-                        file.Replace(".tokenizer.", ".ids.", StringComparison.Ordinal)
-                    );
+            Assert.All(files, file =>
+            {
+                var tokenizer = TextTokenizer.Parse(File.ReadAllText(file));
+                var expected = Read<int[][]>(
+                    file.Replace(".tokenizer.", ".ids.", StringComparison.Ordinal)
+                );
 
-                    // In parallel, because concurrent requests share a model's tokenizer.
-                    var different = texts
-                        .AsParallel()
-                        .Where((text, i) => !tokenizer.Encode(text, 64).SequenceEqual(expected[i]))
-                        .ToList();
-                    Assert.Empty(different);
+                // In parallel, because concurrent requests share a model's tokenizer.
+                var different = texts
+                    .AsParallel()
+                    .Where((text, i) => !tokenizer.Encode(text, 64).SequenceEqual(expected[i]))
+                    .ToList();
+                Assert.Empty(different);
 
-                    Assert.Equal(
-                        Read<int[][][]>(
-                            file.Replace(".tokenizer.", ".pairs.", StringComparison.Ordinal)
-                        ),
-                        texts
-                            .Zip(
-                                texts[1..300],
-                                (first, second) => tokenizer.EncodePair(first, second, 17)
-                            )
-                            .Select(pair => new[] { pair.Ids, pair.TypeIds })
-                    );
-                }
-            );
+                Assert.Equal(
+                    Read<int[][][]>(
+                        file.Replace(".tokenizer.", ".pairs.", StringComparison.Ordinal)
+                    ),
+                    texts
+                        .Zip(texts[1..300], (first, second) =>
+                            tokenizer.EncodePair(first, second, 17)
+                        )
+                        .Select(pair => new[] { pair.Ids, pair.TypeIds })
+                );
+            });
         }
         finally
         {

@@ -29,9 +29,8 @@ public sealed class GoldenLossTests : IDisposable
         )!;
         var actual = Losses(name);
         Assert.Equal(expected.Keys, actual.Keys);
-        Assert.All(
-            expected,
-            pair => Assert.InRange(actual[pair.Key] / pair.Value, 1 - Tolerance, 1 + Tolerance)
+        Assert.All(expected, pair =>
+            Assert.InRange(actual[pair.Key] / pair.Value, 1 - Tolerance, 1 + Tolerance)
         );
     }
 

@@ -34,9 +34,8 @@ public sealed class RepresentationTests : IDisposable
         Assert.True(last["loss"] < first["loss"], $"{first["loss"]} to {last["loss"]}");
         Assert.True(last["matched"] > 0.5, $"{first["matched"]} to {last["matched"]}");
         Assert.Equal([400L, 60L, 60L], outcome.Evaluations.Select(e => e.Examples));
-        Assert.DoesNotContain(
-            outcome.Notes,
-            note => note.Contains("no better", StringComparison.Ordinal)
+        Assert.DoesNotContain(outcome.Notes, note =>
+            note.Contains("no better", StringComparison.Ordinal)
         );
 
         // The exported model outputs the embedding before the projection head.
@@ -78,9 +77,8 @@ public sealed class RepresentationTests : IDisposable
             start: start
         );
 
-        Assert.Contains(
-            on.Notes,
-            note => note.EndsWith("all inputs and outputs match.", StringComparison.Ordinal)
+        Assert.Contains(on.Notes, note =>
+            note.EndsWith("all inputs and outputs match.", StringComparison.Ordinal)
         );
         Assert.Contains("forgetting", on.Evaluations[^1].Metrics.Keys);
         var labeled = _bench.Train(
@@ -98,9 +96,8 @@ public sealed class RepresentationTests : IDisposable
             _observer,
             start: start
         );
-        Assert.Contains(
-            labeled.Notes,
-            note => note.EndsWith("new: the output 'label'.", StringComparison.Ordinal)
+        Assert.Contains(labeled.Notes, note =>
+            note.EndsWith("new: the output 'label'.", StringComparison.Ordinal)
         );
         Assert.True(labeled.Evaluations[^1].Metrics["accuracy"] > 0.9);
     }

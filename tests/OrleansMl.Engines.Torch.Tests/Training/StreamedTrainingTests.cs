@@ -174,10 +174,11 @@ public sealed class StreamedTrainingTests : IDisposable
     public void A_slot_of_a_distributed_run_streams_its_part_of_the_rows()
     {
         var data = Sorted(new MemoryDataset(2_700, 300, 300));
-        var outcome = Train(
-            data,
-            Network + "workers: { count: 3 }",
-            change: job => job with { Part = new TrainingPart(0, 3) }
+        var outcome = Train(data, Network + "workers: { count: 3 }", change: job =>
+            job with
+            {
+                Part = new TrainingPart(0, 3),
+            }
         );
 
         Assert.Contains(outcome.Notes, note => note.Contains("streamed from disk"));
@@ -272,9 +273,8 @@ public sealed class StreamedTrainingTests : IDisposable
         Assert.Equal(Enumerable.Range(0, rows), first.Order());
         Assert.Equal(Enumerable.Range(0, rows), second.Order());
         Assert.NotEqual(first, second);
-        Assert.All(
-            first.Chunk(2_500).Where(chunk => chunk.Length == 2_500),
-            chunk => Assert.Equal(0.5, chunk.Average() / rows, 0.03)
+        Assert.All(first.Chunk(2_500).Where(chunk => chunk.Length == 2_500), chunk =>
+            Assert.Equal(0.5, chunk.Average() / rows, 0.03)
         );
 
         List<int> Epoch(int epoch)

@@ -48,9 +48,8 @@ public sealed class TorchTrainingEngineTests : IDisposable
         Assert.Equal(6, _observer.Points.Count(p => p.Series == "train"));
         Assert.Equal(6, _observer.Points.Count(p => p.Series == "validation"));
         Assert.Single(_observer.Points, p => p.Series == "test");
-        Assert.All(
-            _observer.Points.Where(p => p.Series == "step"),
-            p => Assert.Equal(["accuracy", "learning_rate", "loss"], p.Values.Keys.Order())
+        Assert.All(_observer.Points.Where(p => p.Series == "step"), p =>
+            Assert.Equal(["accuracy", "learning_rate", "loss"], p.Values.Keys.Order())
         );
     }
 
@@ -151,9 +150,8 @@ public sealed class TorchTrainingEngineTests : IDisposable
             )
         );
         Assert.Matches("The loss at step \\d+ is .*learning_rate", error.Message);
-        Assert.All(
-            _observer.Points.SelectMany(p => p.Values.Values),
-            v => Assert.True(double.IsFinite(v))
+        Assert.All(_observer.Points.SelectMany(p => p.Values.Values), v =>
+            Assert.True(double.IsFinite(v))
         );
     }
 
@@ -182,9 +180,8 @@ public sealed class TorchTrainingEngineTests : IDisposable
             new TorchTrainingOptions { DatasetMemoryShare = 1e-9 }
         );
         var outcome = engine.Train(_bench.Job(dataset, Configurations.Everything), _observer);
-        Assert.Contains(
-            outcome.Notes,
-            note => note.Contains("80 rows of memory@1 take 11.6 KiB, too much")
+        Assert.Contains(outcome.Notes, note =>
+            note.Contains("80 rows of memory@1 take 11.6 KiB, too much")
         );
         TrainingBench.CheckExport(outcome);
     }
@@ -197,9 +194,8 @@ public sealed class TorchTrainingEngineTests : IDisposable
         Assert.Equal([4L, 1, 3, 3], weights.Get("inputs.image.encoder.0.weight").Shape);
         Assert.NotNull(weights.Find("inputs.image.encoder.1.running_var"));
         Assert.NotNull(weights.Find("heads.label.0.bias"));
-        Assert.All(
-            weights.Tensors,
-            tensor => Assert.All(tensor.AsSingles().ToArray(), v => Assert.True(float.IsFinite(v)))
+        Assert.All(weights.Tensors, tensor =>
+            Assert.All(tensor.AsSingles().ToArray(), v => Assert.True(float.IsFinite(v)))
         );
     }
 
@@ -218,9 +214,8 @@ public sealed class TorchTrainingEngineTests : IDisposable
             _observer.Progress.Select(p => p.Step).Order(),
             _observer.Progress.Select(p => p.Step)
         );
-        Assert.All(
-            _observer.Progress,
-            (TrainingProgress p) => Assert.InRange(p.Epoch, 1, p.Epochs)
+        Assert.All(_observer.Progress, (TrainingProgress p) =>
+            Assert.InRange(p.Epoch, 1, p.Epochs)
         );
     }
 }

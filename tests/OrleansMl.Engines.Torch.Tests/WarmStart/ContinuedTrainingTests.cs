@@ -281,20 +281,12 @@ public sealed class ContinuedTrainingTests : IDisposable
             .OfVersions(versions)
             .Number("age", Age)
             .Number("shoe", row => 30 + (row % 17))
-            .Text(
-                "city",
-                row =>
-                    row >= 300 ? "Rom"
-                    : row % 2 == 0 ? "Bern"
-                    : "Oslo"
-            )
-            .Text(
-                "group",
-                row =>
-                    Age(row) < 20 ? "child"
-                    : Age(row) < 65 ? "worker"
-                    : "elder"
-            );
+            .Text("city", row => row >= 300 ? "Rom"
+                : row % 2 == 0 ? "Bern"
+                : "Oslo")
+            .Text("group", row => Age(row) < 20 ? "child"
+                : Age(row) < 65 ? "worker"
+                : "elder");
     }
 
     private (TrainingOutcome Outcome, WarmStartInput Start) Train(

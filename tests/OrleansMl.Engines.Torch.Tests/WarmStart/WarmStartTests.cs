@@ -45,9 +45,8 @@ public sealed class WarmStartTests : IDisposable
         Assert.InRange(Test(outcome).Metrics["accuracy"], 0.98, 1);
         Assert.InRange(Test(outcome).Metrics["log_loss"], 0, 0.15);
         Assert.Equal(0, Test(outcome).RecallBefore["new"]);
-        Assert.DoesNotContain(
-            outcome.Notes,
-            note => note.StartsWith("Warning: the model", StringComparison.Ordinal)
+        Assert.DoesNotContain(outcome.Notes, note =>
+            note.StartsWith("Warning: the model", StringComparison.Ordinal)
         );
         TrainingBench.CheckExport(outcome);
     }
@@ -66,11 +65,9 @@ public sealed class WarmStartTests : IDisposable
             start: start
         );
 
-        Assert.Contains(
-            outcome.Notes,
-            note =>
-                note.Contains(warning, StringComparison.Ordinal)
-                && note.Contains("Set 'replay'", StringComparison.Ordinal)
+        Assert.Contains(outcome.Notes, note =>
+            note.Contains(warning, StringComparison.Ordinal)
+            && note.Contains("Set 'replay'", StringComparison.Ordinal)
         );
     }
 

@@ -99,9 +99,8 @@ public sealed class DatasetTests(GatewayCluster cluster)
             File.CreateSymbolicLink(link, secret);
             Directory.CreateSymbolicLink(folderLink, outside.FullName);
             await using var off = await TestGateway.StartAsync(cluster);
-            await using var on = await TestGateway.StartAsync(
-                cluster,
-                options => options.ImportRoots = [root.FullName]
+            await using var on = await TestGateway.StartAsync(cluster, options =>
+                options.ImportRoots = [root.FullName]
             );
             const string Route = "/api/v1/datasets/ds-path/import-path";
 

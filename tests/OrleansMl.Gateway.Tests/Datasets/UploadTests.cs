@@ -184,9 +184,8 @@ public sealed class UploadTests(GatewayCluster cluster)
     [InlineData(false)]
     public async Task An_upload_over_the_limit_is_rejected_with_or_without_a_length(bool hasLength)
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxUploadBytes = 100_000
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxUploadBytes = 100_000
         );
         gateway.Http.DefaultRequestHeaders.TransferEncodingChunked = !hasLength;
 
@@ -205,9 +204,8 @@ public sealed class UploadTests(GatewayCluster cluster)
     [Fact]
     public async Task Too_many_files_are_rejected()
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxUploadFiles = 1
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxUploadFiles = 1
         );
 
         var error = await gateway.RejectedAsync(
@@ -224,9 +222,8 @@ public sealed class UploadTests(GatewayCluster cluster)
     [Fact]
     public async Task A_full_disk_rejects_the_upload_before_it_is_read()
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MinFreeBytes = long.MaxValue / 2
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MinFreeBytes = long.MaxValue / 2
         );
 
         var error = await gateway.RejectedAsync(
@@ -243,9 +240,8 @@ public sealed class UploadTests(GatewayCluster cluster)
     [Fact]
     public async Task Imports_beyond_the_limit_wait_in_a_bounded_queue()
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => (options.MaxConcurrentImports, options.MaxQueuedImports) = (1, 1)
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            (options.MaxConcurrentImports, options.MaxQueuedImports) = (1, 1)
         );
         var entered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -383,9 +379,8 @@ public sealed class UploadTests(GatewayCluster cluster)
     [Fact]
     public async Task A_quiet_import_sends_heartbeats()
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.HeartbeatSeconds = 0.1
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.HeartbeatSeconds = 0.1
         );
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         gateway.Importer.Scripts["up-quiet"] = (_, _, token) => release.Task.WaitAsync(token);

@@ -76,9 +76,8 @@ public sealed class InstanceWriterTests
             [age, age with { Name = "age_2", Column = "age" }],
         ];
 
-        Assert.All(
-            unsupported,
-            inputs => Assert.Null(Json.CreateInstanceWriter(Signature with { Inputs = inputs }, 1))
+        Assert.All(unsupported, inputs =>
+            Assert.Null(Json.CreateInstanceWriter(Signature with { Inputs = inputs }, 1))
         );
     }
 

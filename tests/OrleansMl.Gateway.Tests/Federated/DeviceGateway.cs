@@ -34,21 +34,13 @@ internal sealed class DeviceGateway(TestGateway gateway) : IAsyncDisposable
         Action<SecurityOptions>? secure = null,
         TimeProvider? time = null,
         ISecureSteps? steps = null
-    ) =>
-        new(
-            await TestGateway.StartAsync(
-                cluster,
-                secure: secure,
-                time: time,
-                adjust: services =>
-                {
-                    if (configure is not null)
-                        services.Configure(configure);
-                    if (steps is not null)
-                        services.AddSingleton(steps);
-                }
-            )
-        );
+    ) => new(await TestGateway.StartAsync(cluster, secure: secure, time: time, adjust: services =>
+            {
+                if (configure is not null)
+                    services.Configure(configure);
+                if (steps is not null)
+                    services.AddSingleton(steps);
+            }));
 
     /// <summary>Opens rounds; those that are open already are closed.</summary>
     public void Open(params IReadOnlyList<OfferShare> offers) =>

@@ -67,9 +67,8 @@ public sealed class DeviceOriginTests(GatewayCluster cluster)
     }
 
     private Task<DeviceGateway> StartAsync(string? origin) =>
-        DeviceGateway.StartAsync(
-            cluster,
-            options => options.Origins = origin is null ? [] : [origin]
+        DeviceGateway.StartAsync(cluster, options =>
+            options.Origins = origin is null ? [] : [origin]
         );
 
     private static HttpRequestMessage Ask(HttpMethod method, string path, string origin)

@@ -108,9 +108,8 @@ public sealed class DeviceRejectionTests(GatewayCluster cluster)
     [Fact]
     public async Task An_oversized_update_is_rejected_before_it_is_read()
     {
-        await using var world = await DeviceGateway.StartAsync(
-            cluster,
-            options => options.MaxUpdateBytes = 9
+        await using var world = await DeviceGateway.StartAsync(cluster, options =>
+            options.MaxUpdateBytes = 9
         );
         var (token, task) = await DeviceProtocolTests.WorkAsync(world, "oversized");
 

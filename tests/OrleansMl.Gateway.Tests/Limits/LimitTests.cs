@@ -146,9 +146,8 @@ public sealed class LimitTests(GatewayCluster cluster)
         Assert.Equal(7, usage.Month.Rows);
         Assert.Equal(0, usage.Remaining.RequestsToday);
         Assert.Equal(93, usage.Remaining.RowsThisMonth);
-        Assert.Contains(
-            gateway.Services.GetRequiredService<MemoryAuditLog>().Records,
-            entry => entry.Action == "key.limit" && entry.Subject == $"key/{made.Key.Id}"
+        Assert.Contains(gateway.Services.GetRequiredService<MemoryAuditLog>().Records, entry =>
+            entry.Action == "key.limit" && entry.Subject == $"key/{made.Key.Id}"
         );
         await gateway.RejectedAsync(
             HttpMethod.Put,
@@ -312,17 +311,12 @@ public sealed class LimitTests(GatewayCluster cluster)
         var load = gateway.Services.GetRequiredService<GatewayLoad>();
         var began = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var go = new ManualResetEventSlim();
-        GrpcWorld.AddEcho(
-            cluster,
-            "lim-load",
-            "FP32",
-            (_, response) =>
-            {
-                began.TrySetResult();
-                go.Wait(Token);
-                return response;
-            }
-        );
+        GrpcWorld.AddEcho(cluster, "lim-load", "FP32", (_, response) =>
+        {
+            began.TrySetResult();
+            go.Wait(Token);
+            return response;
+        });
         As(gateway, Bootstrap);
         var held = InferAsync(gateway, "lim-load");
         await began.Task.WaitAsync(Token);
@@ -396,17 +390,12 @@ public sealed class LimitTests(GatewayCluster cluster)
         await using var gateway = await StartAsync();
         var began = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var go = new ManualResetEventSlim();
-        GrpcWorld.AddEcho(
-            cluster,
-            "lim-concurrent",
-            "FP32",
-            (_, response) =>
-            {
-                began.TrySetResult();
-                go.Wait(Token);
-                return response;
-            }
-        );
+        GrpcWorld.AddEcho(cluster, "lim-concurrent", "FP32", (_, response) =>
+        {
+            began.TrySetResult();
+            go.Wait(Token);
+            return response;
+        });
         await KeyAsync(gateway, """{"concurrentRequests":1}""");
         var held = InferAsync(gateway, "lim-concurrent");
         await began.Task.WaitAsync(Token);

@@ -204,9 +204,8 @@ public sealed class ModelTests(GatewayCluster cluster)
     [InlineData(false)]
     public async Task A_model_over_the_limit_is_rejected_with_or_without_a_length(bool hasLength)
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxModelBytes = 1000
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxModelBytes = 1000
         );
         gateway.Http.DefaultRequestHeaders.TransferEncodingChunked = !hasLength;
 
@@ -231,24 +230,15 @@ public sealed class ModelTests(GatewayCluster cluster)
         var hash = ArtifactId.Of(Onnx).Hex;
 
         using var whole = await SendAsync(gateway, HttpMethod.Get, Path);
-        using var part = await SendAsync(
-            gateway,
-            HttpMethod.Get,
-            Path,
-            headers => headers.Range = new RangeHeaderValue(10, 19)
+        using var part = await SendAsync(gateway, HttpMethod.Get, Path, headers =>
+            headers.Range = new RangeHeaderValue(10, 19)
         );
-        using var same = await SendAsync(
-            gateway,
-            HttpMethod.Get,
-            Path,
-            headers => headers.IfNoneMatch.Add(new EntityTagHeaderValue($"\"{hash}\""))
+        using var same = await SendAsync(gateway, HttpMethod.Get, Path, headers =>
+            headers.IfNoneMatch.Add(new EntityTagHeaderValue($"\"{hash}\""))
         );
         using var head = await SendAsync(gateway, HttpMethod.Head, Path);
-        using var beyond = await SendAsync(
-            gateway,
-            HttpMethod.Get,
-            Path,
-            headers => headers.Range = new RangeHeaderValue(5000, 6000)
+        using var beyond = await SendAsync(gateway, HttpMethod.Get, Path, headers =>
+            headers.Range = new RangeHeaderValue(5000, 6000)
         );
         using var artifact = await SendAsync(gateway, HttpMethod.Get, $"/api/v1/artifacts/{hash}");
 

@@ -48,15 +48,12 @@ public sealed class DeferredRoutesTests(GatewayCluster cluster)
         await StatusOfAsync(gateway, "/ajax-api/2.0/mlflow/experiments/get");
 
         Assert.NotEmpty(routes.Endpoints);
-        Assert.All(
-            routes.Endpoints.Cast<RouteEndpoint>(),
-            route =>
-            {
-                var request = new DefaultHttpContext().Request;
-                request.Path = route.RoutePattern.RawText;
-                Assert.True(MlflowEndpoints.IsForMlflow(request));
-            }
-        );
+        Assert.All(routes.Endpoints.Cast<RouteEndpoint>(), route =>
+        {
+            var request = new DefaultHttpContext().Request;
+            request.Path = route.RoutePattern.RawText;
+            Assert.True(MlflowEndpoints.IsForMlflow(request));
+        });
     }
 
     // A gateway without options is reused by other tests, with the routes that have been mapped.

@@ -131,9 +131,8 @@ public sealed class ErrorTests(GatewayCluster cluster)
     public async Task A_grain_exception_reaches_the_caller_as_its_status()
     {
         var log = new WarningLog<ErrorMiddleware>();
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            adjust: services => services.AddSingleton<ILogger<ErrorMiddleware>>(log)
+        await using var gateway = await TestGateway.StartAsync(cluster, adjust: services =>
+            services.AddSingleton<ILogger<ErrorMiddleware>>(log)
         );
         cluster.World.Faults["err-timeout"] = () => new TimeoutException("no answer");
         cluster.World.Faults["err-loading"] = () => new UnavailableException("still loading");
@@ -226,9 +225,8 @@ public sealed class ErrorTests(GatewayCluster cluster)
     [Fact]
     public async Task Json_that_is_broken_or_too_large_or_of_another_type_is_rejected()
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxBodyBytes = 1000
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxBodyBytes = 1000
         );
         const string Alias = "/api/v1/models/m/aliases/champion";
 

@@ -49,9 +49,8 @@ public sealed class FrontTests(GatewayCluster cluster)
         string sent
     )
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.PathBase = option
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.PathBase = option
         );
 
         Assert.EndsWith(

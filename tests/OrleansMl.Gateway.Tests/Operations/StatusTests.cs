@@ -27,9 +27,8 @@ public sealed class StatusTests(GatewayCluster cluster)
         Assert.Equal(0, status.Datasets);
         Assert.Equal(100, status.Runs["queued"]);
         Assert.Equal("waiting", Assert.Single(status.Pool.Queue).Value);
-        Assert.DoesNotContain(
-            cluster.World.Calls,
-            call => call.Contains("status-", StringComparison.Ordinal)
+        Assert.DoesNotContain(cluster.World.Calls, call =>
+            call.Contains("status-", StringComparison.Ordinal)
         );
     }
 

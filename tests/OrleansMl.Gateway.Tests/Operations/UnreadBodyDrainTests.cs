@@ -20,9 +20,8 @@ public sealed class UnreadBodyDrainTests(GatewayCluster cluster)
         bool isChunked
     )
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxInferenceBytes = options.MaxBodyBytes = 1 << 20
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxInferenceBytes = options.MaxBodyBytes = 1 << 20
         );
         var cancel = TestContext.Current.CancellationToken;
         using var client = new TcpClient();
@@ -54,9 +53,8 @@ public sealed class UnreadBodyDrainTests(GatewayCluster cluster)
     [Fact]
     public async Task A_connection_continues_after_a_rejected_body()
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxBodyBytes = 1000
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxBodyBytes = 1000
         );
 
         for (var i = 0; i < 3; i++)

@@ -17,8 +17,7 @@ internal sealed class WorldModelGrain(ClusterWorld world) : Grain, IModelGrain
     )
     {
         await world.EnterAsync("model", Name);
-        var model =
-            world.Models.GetValueOrDefault(Name)
+        var model = world.Models.GetValueOrDefault(Name)
             ?? new ModelSnapshot
             {
                 Name = Name,

@@ -21,9 +21,8 @@ public sealed class AccessTests(GatewayCluster cluster)
 
     private async Task<TestGateway> StartAsync()
     {
-        var gateway = await TestGateway.StartAsync(
-            cluster,
-            secure: s => s.ApiKeys = [$"root:{Digest(Bootstrap)}"]
+        var gateway = await TestGateway.StartAsync(cluster, secure: s =>
+            s.ApiKeys = [$"root:{Digest(Bootstrap)}"]
         );
         As(gateway, Bootstrap);
         return gateway;

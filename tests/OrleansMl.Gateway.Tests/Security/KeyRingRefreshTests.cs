@@ -55,9 +55,8 @@ public sealed class KeyRingRefreshTests
         await refresh.RefreshAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(warnings, log.Messages.Count);
-        Assert.All(
-            log.Messages,
-            message => Assert.Contains("Security:ApiKeys", message, StringComparison.Ordinal)
+        Assert.All(log.Messages, message =>
+            Assert.Contains("Security:ApiKeys", message, StringComparison.Ordinal)
         );
     }
 }

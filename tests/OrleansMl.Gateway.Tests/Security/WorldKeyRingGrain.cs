@@ -17,44 +17,33 @@ internal sealed class WorldKeyRingGrain(KeyRingWorld world) : Grain, IApiKeyRing
     public Task<ApiKeyOutcome> CreateAsync(
         ApiKeyChange change,
         CancellationToken cancellationToken
-    ) =>
-        Task.FromResult(
-            world.Change(
-                change.Id,
-                _ => new ApiKeyCredential
+    ) => Task.FromResult(world.Change(change.Id, _ => new ApiKeyCredential
+            {
+                Digest = change.Digest,
+                Key = new ApiKeySnapshot
                 {
-                    Digest = change.Digest,
-                    Key = new ApiKeySnapshot
-                    {
-                        Id = change.Id,
-                        Name = change.Name,
-                        Roles = change.Roles,
-                        Models = change.Models,
-                        CreatedAt = DateTimeOffset.UnixEpoch,
-                        ExpiresAt = change.ExpiresAt,
-                        Limits = change.Limits,
-                    },
-                }
-            )
-        );
+                    Id = change.Id,
+                    Name = change.Name,
+                    Roles = change.Roles,
+                    Models = change.Models,
+                    CreatedAt = DateTimeOffset.UnixEpoch,
+                    ExpiresAt = change.ExpiresAt,
+                    Limits = change.Limits,
+                },
+            }));
 
     public Task<ApiKeyOutcome> RotateAsync(
         ApiKeyChange change,
         CancellationToken cancellationToken
     ) =>
         Task.FromResult(
-            world.Change(
-                change.Id,
-                old =>
-                    old! with
-                    {
-                        Digest = change.Digest,
-                        PreviousDigest = old.Digest,
-                        Key = old.Key with
-                        {
-                            PreviousUntil = world.Time.GetUtcNow() + change.Grace,
-                        },
-                    }
+            world.Change(change.Id, old =>
+                old! with
+                {
+                    Digest = change.Digest,
+                    PreviousDigest = old.Digest,
+                    Key = old.Key with { PreviousUntil = world.Time.GetUtcNow() + change.Grace },
+                }
             )
         );
 
@@ -63,9 +52,11 @@ internal sealed class WorldKeyRingGrain(KeyRingWorld world) : Grain, IApiKeyRing
         CancellationToken cancellationToken
     ) =>
         Task.FromResult(
-            world.Change(
-                change.Id,
-                old => old! with { Key = old.Key with { RevokedAt = world.Time.GetUtcNow() } }
+            world.Change(change.Id, old =>
+                old! with
+                {
+                    Key = old.Key with { RevokedAt = world.Time.GetUtcNow() },
+                }
             )
         );
 
@@ -74,9 +65,11 @@ internal sealed class WorldKeyRingGrain(KeyRingWorld world) : Grain, IApiKeyRing
         CancellationToken cancellationToken
     ) =>
         Task.FromResult(
-            world.Change(
-                change.Id,
-                old => old! with { Key = old.Key with { Limits = change.Limits } }
+            world.Change(change.Id, old =>
+                old! with
+                {
+                    Key = old.Key with { Limits = change.Limits },
+                }
             )
         );
 

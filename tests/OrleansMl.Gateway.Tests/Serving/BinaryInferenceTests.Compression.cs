@@ -48,9 +48,8 @@ public sealed partial class BinaryInferenceTests
         int expected
     )
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxInferenceBytes = 1_000_000
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxInferenceBytes = 1_000_000
         );
         AddModel("bin-bomb");
         var request = Request("bin-bomb", null, "", []);

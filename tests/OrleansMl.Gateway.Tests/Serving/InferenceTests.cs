@@ -316,9 +316,8 @@ public sealed class InferenceTests(GatewayCluster cluster)
     [InlineData(false)]
     public async Task A_body_over_the_limit_is_rejected_with_or_without_a_length(bool hasLength)
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxInferenceBytes = 1000
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxInferenceBytes = 1000
         );
         AddModel("in-large");
         gateway.Http.DefaultRequestHeaders.TransferEncodingChunked = !hasLength;
@@ -427,9 +426,8 @@ public sealed class InferenceTests(GatewayCluster cluster)
         };
         using var request = new HttpRequestMessage(HttpMethod.Post, path)
         {
-            Content = new HeldBody(
-                Encoding.UTF8.GetBytes(body),
-                () => time.Advance(TimeSpan.FromMilliseconds(30))
+            Content = new HeldBody(Encoding.UTF8.GetBytes(body), () =>
+                time.Advance(TimeSpan.FromMilliseconds(30))
             ),
         };
         request.Headers.ExpectContinue = true;

@@ -82,18 +82,12 @@ public sealed class InferenceTransportTests(GatewayCluster cluster)
     {
         await using var gateway = await StartAsync();
         var model = $"fails-{fault}";
-        GrpcWorld.AddEcho(
-            cluster,
-            model,
-            "FP32",
-            (_, response) =>
-                fault switch
-                {
-                    "full" => throw new OverloadedException("too many calls wait"),
-                    "away" => throw new UnavailableException("it is still loading"),
-                    _ => response,
-                }
-        );
+        GrpcWorld.AddEcho(cluster, model, "FP32", (_, response) => fault switch
+            {
+                "full" => throw new OverloadedException("too many calls wait"),
+                "away" => throw new UnavailableException("it is still loading"),
+                _ => response,
+            });
         var options = new InferenceCallOptions
         {
             Reference = fault == "version" ? "7" : null,
@@ -127,16 +121,11 @@ public sealed class InferenceTransportTests(GatewayCluster cluster)
     {
         await using var gateway = await StartAsync();
         InferenceParameters? seen = null;
-        GrpcWorld.AddEcho(
-            cluster,
-            "params",
-            "FP32",
-            (request, response) =>
-            {
-                seen = request.Parameters;
-                return response;
-            }
-        );
+        GrpcWorld.AddEcho(cluster, "params", "FP32", (request, response) =>
+        {
+            seen = request.Parameters;
+            return response;
+        });
         foreach (var client in Clients(gateway))
         {
             using (client)
@@ -173,12 +162,8 @@ public sealed class InferenceTransportTests(GatewayCluster cluster)
     {
         await using var gateway = await StartAsync();
         var calls = 0;
-        GrpcWorld.AddEcho(
-            cluster,
-            "again",
-            "FP32",
-            (_, response) =>
-                ++calls % 2 == 1 ? throw new OverloadedException("too many calls wait") : response
+        GrpcWorld.AddEcho(cluster, "again", "FP32", (_, response) =>
+            ++calls % 2 == 1 ? throw new OverloadedException("too many calls wait") : response
         );
         foreach (var client in Clients(gateway, retries: 3))
         {

@@ -321,9 +321,8 @@ public sealed class PredictTests(GatewayCluster cluster)
             Texts("city", "Oslo", "Rome", "Rome").Data.ToArray(),
             validated[0].Data.ToArray()
         );
-        Assert.All(
-            response.Predictions.Skip(1),
-            row => Assert.Equal(["imputed 'Rome' for the missing 'city'"], row.Notes)
+        Assert.All(response.Predictions.Skip(1), row =>
+            Assert.Equal(["imputed 'Rome' for the missing 'city'"], row.Notes)
         );
     }
 
@@ -429,9 +428,8 @@ public sealed class PredictTests(GatewayCluster cluster)
     [InlineData("""{"instances":[{"age":1,"city":"a","member":2}]}""", "instances[0].member")]
     public async Task An_invalid_example_is_rejected_with_its_location(string body, string named)
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxInstances = 2
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxInstances = 2
         );
         Add("pr-wrong", Table);
 

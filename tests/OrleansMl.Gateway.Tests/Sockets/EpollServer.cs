@@ -42,9 +42,8 @@ internal sealed class EpollServer : IAsyncDisposable
                 listen(server);
         });
         var app = builder.Build();
-        Assert.Contains(
-            app.Services.GetServices<IConnectionListenerFactory>(),
-            factory => factory is EpollTransport
+        Assert.Contains(app.Services.GetServices<IConnectionListenerFactory>(), factory =>
+            factory is EpollTransport
         );
         app.Run(handler);
         await app.StartAsync(TestContext.Current.CancellationToken);

@@ -77,9 +77,8 @@ public sealed class RunEventTests(GatewayCluster cluster)
     [Fact]
     public async Task A_watcher_sees_updates_with_ids_a_heartbeat_and_the_end()
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.HeartbeatSeconds = 0.1
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.HeartbeatSeconds = 0.1
         );
         var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         AddRun("ev-all", [Event("ev-all", 1, 5), gate.Task, Event("ev-all", 2, 6, 7)]);
@@ -163,9 +162,8 @@ public sealed class RunEventTests(GatewayCluster cluster)
     [Fact]
     public async Task One_stream_more_than_allowed_is_rejected()
     {
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            options => options.MaxEventStreams = 1
+        await using var gateway = await TestGateway.StartAsync(cluster, options =>
+            options.MaxEventStreams = 1
         );
         var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         AddRun("ev-many", [Event("ev-many", 1), gate.Task], [Event("ev-many", 1)]);

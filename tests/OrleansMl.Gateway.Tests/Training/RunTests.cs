@@ -142,15 +142,12 @@ public sealed class RunTests(GatewayCluster cluster)
 
         Assert.Equal(2, error.Details!.Count);
         Assert.All(error.Details, detail => Assert.Equal(8, detail.Line));
-        Assert.Contains(
-            error.Details,
-            detail =>
-                detail.Message.Contains("epohcs", StringComparison.Ordinal)
-                && detail.Message.Contains("epochs", StringComparison.Ordinal)
+        Assert.Contains(error.Details, detail =>
+            detail.Message.Contains("epohcs", StringComparison.Ordinal)
+            && detail.Message.Contains("epochs", StringComparison.Ordinal)
         );
-        Assert.Contains(
-            error.Details,
-            detail => detail.Message.Contains("batch_size", StringComparison.Ordinal)
+        Assert.Contains(error.Details, detail =>
+            detail.Message.Contains("batch_size", StringComparison.Ordinal)
         );
         Assert.False(cluster.World.Runs.ContainsKey("rn-errors"));
     }

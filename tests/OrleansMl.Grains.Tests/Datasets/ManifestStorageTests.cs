@@ -181,9 +181,8 @@ public sealed class ManifestStorageTests(SharedCluster shared) : IClassFixture<S
         );
 
         void Store<T>(string grain, T state) =>
-            Cluster.Storage.Rewrite(
-                grain,
-                _ => JsonSerializer.Serialize(state, ContractsJson.Options)
+            Cluster.Storage.Rewrite(grain, _ =>
+                JsonSerializer.Serialize(state, ContractsJson.Options)
             );
     }
 }

@@ -227,9 +227,8 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
         handler.Fault = _ => null;
         await Groups.RetryDeadAsync(Group, [], Token);
 
-        await ConsumeAsync(
-            handler,
-            stop: async () => (await Groups.GetAsync(Group, Token)).Dead == 0
+        await ConsumeAsync(handler, stop: async () =>
+            (await Groups.GetAsync(Group, Token)).Dead == 0
         );
 
         Assert.Equal(["o-1"], await OutputsAsync());

@@ -45,10 +45,8 @@ public sealed class CustomStrategyTests
     }
 
     private static Task<JobWorld> StartAsync() =>
-        JobWorld.StartAsync(
-            realWork: true,
-            start: KnownNetwork.Weights,
-            configure: services => services.AddCustomStrategy<Momentum>("momentum")
+        JobWorld.StartAsync(realWork: true, start: KnownNetwork.Weights, configure: services =>
+            services.AddCustomStrategy<Momentum>("momentum")
         );
 
     private static async Task<FederatedJobSnapshot> TrainAsync(string strategy)

@@ -25,9 +25,8 @@ public sealed class FederatedJobGrainTests
         Assert.Equal((2, 3, null), (done.Round, done.Accepted, done.Error));
         var rounds = await world.Job("phones").GetHistoryAsync(1, 10, GrainCluster.Cancel);
         Assert.Equal([1, 2], rounds.Select(round => round.Round));
-        Assert.All(
-            rounds,
-            round => Assert.Equal((RoundPhase.Done, 3), (round.Phase, round.Accepted))
+        Assert.All(rounds, round =>
+            Assert.Equal((RoundPhase.Done, 3), (round.Phase, round.Accepted))
         );
         Assert.Equal([null, "fashion@2"], rounds.Select(round => round.Version?.ToString()));
         var version = (
@@ -55,9 +54,11 @@ public sealed class FederatedJobGrainTests
         );
         await Assert.ThrowsAsync<NotFoundException>(() =>
             world.SubmitAsync(
-                JobWorld.Spec(
-                    "tablets",
-                    spec => spec with { Model = spec.Model with { Start = new("fashion", 9) } }
+                JobWorld.Spec("tablets", spec =>
+                    spec with
+                    {
+                        Model = spec.Model with { Start = new("fashion", 9) },
+                    }
                 )
             )
         );
@@ -69,14 +70,12 @@ public sealed class FederatedJobGrainTests
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
-                    {
-                        Cohort = spec.Cohort with { Deadline = TimeSpan.FromMinutes(1) },
-                        Stop = spec.Stop with { FailedRounds = 2, FailWithoutDevices = true },
-                    }
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Cohort = spec.Cohort with { Deadline = TimeSpan.FromMinutes(1) },
+                    Stop = spec.Stop with { FailedRounds = 2, FailWithoutDevices = true },
+                }
             )
         );
         var first = await world.FindRoundAsync("phones");
@@ -99,14 +98,12 @@ public sealed class FederatedJobGrainTests
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
-                    {
-                        Cohort = spec.Cohort with { Deadline = TimeSpan.FromMinutes(1) },
-                        Stop = spec.Stop with { Rounds = 1 },
-                    }
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Cohort = spec.Cohort with { Deadline = TimeSpan.FromMinutes(1) },
+                    Stop = spec.Stop with { Rounds = 1 },
+                }
             )
         );
         await world.PlayAsync("phones", rounds: 1, devices: 2);
@@ -166,14 +163,12 @@ public sealed class FederatedJobGrainTests
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
-                    {
-                        Model = spec.Model with { RegisterEvery = 2 },
-                        Stop = spec.Stop with { Rounds = 5 },
-                    }
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Model = spec.Model with { RegisterEvery = 2 },
+                    Stop = spec.Stop with { Rounds = 5 },
+                }
             )
         );
 
@@ -214,14 +209,12 @@ public sealed class FederatedJobGrainTests
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
-                    {
-                        Cohort = spec.Cohort with { Deadline = TimeSpan.FromMinutes(1) },
-                        Stop = spec.Stop with { Rounds = 1 },
-                    }
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Cohort = spec.Cohort with { Deadline = TimeSpan.FromMinutes(1) },
+                    Stop = spec.Stop with { Rounds = 1 },
+                }
             )
         );
         var open = await world.FindRoundAsync("phones");

@@ -19,18 +19,14 @@ public sealed class FederatedJobRulesTests
         await using var world = await JobWorld.StartAsync();
         await TestRuns.ImportAsync(world.Cluster);
         world.Work.Accuracy = round => round / 10.0;
-        await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
+        await world.SubmitAsync(JobWorld.Spec("phones", spec => spec with { Evaluation = new()
                     {
-                        Evaluation = new() { Dataset = new DatasetVersionId("fashion", 1) },
-                        Stop = new() { Rounds = 100, When = ["accuracy >= 0.3"] },
-                        Promotion = new() { Alias = "champion", When = ["accuracy > 0.2"] },
-                    }
-            )
-        );
+                        Dataset = new DatasetVersionId("fashion", 1),
+                    }, Stop = new() { Rounds = 100, When = ["accuracy >= 0.3"] }, Promotion = new()
+                    {
+                        Alias = "champion",
+                        When = ["accuracy > 0.2"],
+                    } }));
 
         await world.PlayAsync("phones", rounds: 3);
         var done = await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
@@ -110,14 +106,8 @@ public sealed class FederatedJobRulesTests
         var cohorts = new List<long[]>();
         foreach (var job in (string[])["one", "two"])
         {
-            await world.SubmitAsync(
-                JobWorld.Spec(
-                    job,
-                    spec =>
-                        spec with
-                        {
-                            Seed = 5,
-                            Cohort = spec.Cohort with
+            await world.SubmitAsync(JobWorld.Spec(job, spec => spec with { Seed = 5, Cohort =
+                            spec.Cohort with
                             {
                                 Labels = new Dictionary<string, IReadOnlyList<string>>
                                 {
@@ -127,10 +117,7 @@ public sealed class FederatedJobRulesTests
                                 Size = 8,
                                 Overprovision = 1,
                                 SitOutRounds = 1,
-                            },
-                        }
-                )
-            );
+                            } }));
             for (var round = 1; round <= 2; round++)
             {
                 var offer = await world.FindRoundAsync(job, after: round - 1);
@@ -158,13 +145,11 @@ public sealed class FederatedJobRulesTests
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
-                    {
-                        Cohort = spec.Cohort with { Selection = CohortSelection.Sample },
-                    }
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Cohort = spec.Cohort with { Selection = CohortSelection.Sample },
+                }
             )
         );
         var waiting = await world.WaitAsync("phones", now => now.Error is not null);
@@ -185,21 +170,11 @@ public sealed class FederatedJobRulesTests
     public async Task A_buffered_job_counts_updates_from_older_weights_in_the_open_round()
     {
         await using var world = await JobWorld.StartAsync();
-        await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
+        await world.SubmitAsync(JobWorld.Spec("phones", spec => spec with { Strategy = new()
                     {
-                        Strategy = new()
-                        {
-                            Type = "fedbuff",
-                            Parameters = new Dictionary<string, double> { ["max_staleness"] = 1 },
-                        },
-                        Stop = new() { Rounds = 3 },
-                    }
-            )
-        );
+                        Type = "fedbuff",
+                        Parameters = new Dictionary<string, double> { ["max_staleness"] = 1 },
+                    }, Stop = new() { Rounds = 3 } }));
         var first = await world.FindRoundAsync("phones");
         await world.PlayAsync("phones", rounds: 1);
         var second = await world.FindRoundAsync("phones", after: 1);
@@ -220,22 +195,12 @@ public sealed class FederatedJobRulesTests
     public async Task A_job_ends_before_the_round_that_would_pass_its_privacy_budget()
     {
         await using var world = await JobWorld.StartAsync();
-        await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
+        await world.SubmitAsync(JobWorld.Spec("phones", spec => spec with { Privacy = new()
                     {
-                        Privacy = new()
-                        {
-                            Epsilon = 12,
-                            Delta = 1e-5,
-                            Noise = 1,
-                        },
-                        Stop = new() { Rounds = 100 },
-                    }
-            )
-        );
+                        Epsilon = 12,
+                        Delta = 1e-5,
+                        Noise = 1,
+                    }, Stop = new() { Rounds = 100 } }));
         var rounds = 0;
         while (
             (await world.Job("phones").GetAsync(GrainCluster.Cancel))!.Phase
@@ -243,9 +208,8 @@ public sealed class FederatedJobRulesTests
         )
         {
             rounds = await world.PlayAsync("phones", 1, after: rounds);
-            await world.WaitAsync(
-                "phones",
-                now => now.Phase is FederatedJobPhase.Succeeded || now.Round > rounds
+            await world.WaitAsync("phones", now =>
+                now.Phase is FederatedJobPhase.Succeeded || now.Round > rounds
             );
         }
         var done = await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
@@ -269,21 +233,19 @@ public sealed class FederatedJobRulesTests
         // The first attempt to charge the devices fails, so the next round must wait for the retry.
         world.Faults.Arm(1, after: false, only: "ledger counts");
         await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Cohort = spec.Cohort with { Selection = CohortSelection.Sample },
+                    // One round costs a device an epsilon of 5.3, and two rounds cost 7.8.
+                    Privacy = new()
                     {
-                        Cohort = spec.Cohort with { Selection = CohortSelection.Sample },
-                        // One round costs a device an epsilon of 5.3, and two rounds cost 7.8.
-                        Privacy = new()
-                        {
-                            Epsilon = 100,
-                            Delta = 1e-5,
-                            Noise = 1,
-                            DeviceEpsilon = 6,
-                        },
-                    }
+                        Epsilon = 100,
+                        Delta = 1e-5,
+                        Noise = 1,
+                        DeviceEpsilon = 6,
+                    },
+                }
             )
         );
 

@@ -55,13 +55,8 @@ public sealed class FullStoreTests
     }
 
     private static FederatedSpec Spec(string job, string rule) =>
-        JobWorld.Spec(
-            job,
-            spec =>
-                spec with
+        JobWorld.Spec(job, spec => spec with { Aggregation = new AggregationSpec
                 {
-                    Aggregation = new AggregationSpec { Rule = rule },
-                    Stop = spec.Stop with { Rounds = 1 },
-                }
-        );
+                    Rule = rule,
+                }, Stop = spec.Stop with { Rounds = 1 } });
 }

@@ -195,21 +195,20 @@ public sealed class JobClustersTests
     }
 
     private static Task<JobWorld> StartAsync(IRoundEvaluator? evaluator = null) =>
-        JobWorld.StartAsync(
-            realWork: true,
-            start: KnownNetwork.Weights,
-            configure: services =>
-            {
-                if (evaluator is not null)
-                    services.AddSingleton(evaluator);
-            }
-        );
+        JobWorld.StartAsync(realWork: true, start: KnownNetwork.Weights, configure: services =>
+        {
+            if (evaluator is not null)
+                services.AddSingleton(evaluator);
+        });
 
     private static FederatedSpec Spec(Func<FederatedSpec, FederatedSpec>? change = null) =>
         (change ?? (static spec => spec))(
-            JobWorld.Spec(
-                "phones",
-                spec => spec with { Model = spec.Model with { Clusters = 2 }, Seed = 5 }
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Model = spec.Model with { Clusters = 2 },
+                    Seed = 5,
+                }
             )
         );
 

@@ -152,14 +152,12 @@ public sealed class JobResumeTests
     }
 
     private static FederatedSpec Spec(Func<StoppingSpec, StoppingSpec> stop) =>
-        JobWorld.Spec(
-            "phones",
-            spec =>
-                spec with
-                {
-                    Cohort = spec.Cohort with { Deadline = Deadline },
-                    Stop = stop(spec.Stop),
-                }
+        JobWorld.Spec("phones", spec =>
+            spec with
+            {
+                Cohort = spec.Cohort with { Deadline = Deadline },
+                Stop = stop(spec.Stop),
+            }
         );
 
     private static Task PassAsync(JobWorld world, TimeSpan time)

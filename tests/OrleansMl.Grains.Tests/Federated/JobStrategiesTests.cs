@@ -37,9 +37,8 @@ public sealed class JobStrategiesTests
             KnownNetwork.Weights.Tensors.Select(tensor => tensor.Name),
             registered.Tensors.Select(tensor => tensor.Name)
         );
-        Assert.All(
-            registered.Tensors,
-            tensor => Assert.Equal(last.Get(tensor.Name).AsSingles()[0], tensor.AsSingles()[0])
+        Assert.All(registered.Tensors, tensor =>
+            Assert.Equal(last.Get(tensor.Name).AsSingles()[0], tensor.AsSingles()[0])
         );
 
         static double Mean(int round) =>
@@ -82,9 +81,11 @@ public sealed class JobStrategiesTests
             start: KnownNetwork.Weights
         );
         await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec => spec with { Model = spec.Model with { Personal = ["heads.*.bias"] } }
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Model = spec.Model with { Personal = ["heads.*.bias"] },
+                }
             )
         );
         var open = await world.FindRoundAsync("phones");
@@ -105,17 +106,10 @@ public sealed class JobStrategiesTests
     public async Task A_buffered_job_gives_less_weight_to_updates_from_older_weights()
     {
         await using var world = await JobWorld.StartAsync(realWork: true);
-        await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
+        await world.SubmitAsync(JobWorld.Spec("phones", spec => spec with { Strategy = new()
                     {
-                        Strategy = new() { Type = "fedbuff" },
-                        Stop = new() { Rounds = 2 },
-                    }
-            )
-        );
+                        Type = "fedbuff",
+                    }, Stop = new() { Rounds = 2 } }));
         var first = await world.FindRoundAsync("phones");
         await world.PlayAsync("phones", rounds: 1);
         var second = await world.FindRoundAsync("phones", after: 1);
@@ -187,14 +181,12 @@ public sealed class JobStrategiesTests
     {
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
-                    {
-                        Cohort = spec.Cohort with { SitOutRounds = 1 },
-                        Stop = new() { Rounds = 3 },
-                    }
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Cohort = spec.Cohort with { SitOutRounds = 1 },
+                    Stop = new() { Rounds = 3 },
+                }
             )
         );
         var resting = new List<long[]>();
@@ -217,15 +209,8 @@ public sealed class JobStrategiesTests
     }
 
     private static FederatedSpec InMemory(string name) =>
-        JobWorld.Spec(
-            name,
-            static spec =>
-                spec with
-                {
-                    Durability = UpdateDurability.Memory,
-                    Stop = new() { Rounds = 1 },
-                }
-        );
+        JobWorld.Spec(name, static spec => spec with { Durability = UpdateDurability.Memory, Stop =
+                    new() { Rounds = 1 } });
 
     private static SafetensorsFile Read(JobWorld world, ArtifactId? weights) =>
         SafetensorsFile.Read(world.Files.Bytes(weights!.Value));

@@ -64,14 +64,12 @@ public sealed class LostLedgerTests
     private static async Task<RoundPlan> OpenAsync(JobWorld world)
     {
         await world.SubmitAsync(
-            JobWorld.Spec(
-                "phones",
-                spec =>
-                    spec with
-                    {
-                        Cohort = spec.Cohort with { Quorum = 3, Deadline = Deadline },
-                        Stop = spec.Stop with { Rounds = 1 },
-                    }
+            JobWorld.Spec("phones", spec =>
+                spec with
+                {
+                    Cohort = spec.Cohort with { Quorum = 3, Deadline = Deadline },
+                    Stop = spec.Stop with { Rounds = 1 },
+                }
             )
         );
         var round = (await world.FindRoundAsync("phones")).Round;
@@ -101,9 +99,8 @@ public sealed class LostLedgerTests
     /// <summary>Waits for the deadline to be extended to at least the given time, then completes the round with the delayed devices.</summary>
     private static async Task FinishAsync(JobWorld world, RoundPlan round, DateTimeOffset least)
     {
-        var open = await world.WaitAsync(
-            "phones",
-            now => now.RoundDeadline is null || now.RoundDeadline > round.Deadline
+        var open = await world.WaitAsync("phones", now =>
+            now.RoundDeadline is null || now.RoundDeadline > round.Deadline
         );
 
         Assert.InRange(open.RoundDeadline!.Value, least, DateTimeOffset.MaxValue);

@@ -70,19 +70,12 @@ internal sealed class MaskingFleet : IDisposable
     {
         await PrepareAsync(step);
         var answers = await Task.WhenAll(_devices.Select(device => device.SendAsync(step)));
-        Assert.All(
-            answers,
-            answer =>
-                Assert.True(
-                    // Enough shares end the last step; the others' come too late and aren't missed.
-                    answer.Accepted
-                        || (
-                            step is SecureStep.Unmask
-                            && answer.Refusal == UpdateRefusals.RoundClosed
-                        ),
-                    $"{step}: {answer.Error}"
-                )
-        );
+        Assert.All(answers, answer => Assert.True(
+                // Enough shares end the last step; the others' come too late and aren't missed.
+                answer.Accepted
+                    || (step is SecureStep.Unmask && answer.Refusal == UpdateRefusals.RoundClosed),
+                $"{step}: {answer.Error}"
+            ));
     }
 
     /// <summary>Lets the clock run until all that are left have what they need for a step.</summary>

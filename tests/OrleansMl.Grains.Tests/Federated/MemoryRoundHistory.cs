@@ -11,15 +11,12 @@ internal sealed class MemoryRoundHistory(FaultPlan faults) : IRoundHistory
     private readonly SortedDictionary<(string Job, int Round), RoundRecord> _rounds = [];
 
     public Task PutAsync(string job, RoundRecord record, CancellationToken cancellationToken) =>
-        faults.ApplyAsync(
-            $"history {job}/{record.Round}",
-            () =>
-            {
-                lock (_gate)
-                    _rounds[(job, record.Round)] = record;
-                return Task.CompletedTask;
-            }
-        );
+        faults.ApplyAsync($"history {job}/{record.Round}", () =>
+        {
+            lock (_gate)
+                _rounds[(job, record.Round)] = record;
+            return Task.CompletedTask;
+        });
 
     public Task<IReadOnlyList<RoundRecord>> ReadAsync(
         string job,

@@ -28,15 +28,12 @@ internal sealed class MemorySecureMessages(FaultPlan faults) : ISecureMessages
     )
     {
         var answer = LedgerResult.Closed;
-        await faults.ApplyAsync(
-            $"step {message.Step} of {message.Device}",
-            () =>
-            {
-                lock (_gate)
-                    answer = Add(message);
-                return Task.CompletedTask;
-            }
-        );
+        await faults.ApplyAsync($"step {message.Step} of {message.Device}", () =>
+        {
+            lock (_gate)
+                answer = Add(message);
+            return Task.CompletedTask;
+        });
         return answer;
     }
 
@@ -46,19 +43,15 @@ internal sealed class MemorySecureMessages(FaultPlan faults) : ISecureMessages
         int leaf,
         int step,
         CancellationToken cancellationToken
-    ) =>
-        faults.ApplyAsync(
-            $"end of step {step} of {job}/{round}/{leaf}",
-            () =>
+    ) => faults.ApplyAsync($"end of step {step} of {job}/{round}/{leaf}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    var of = Of((job, round, leaf));
-                    of.Closed = Math.Max(of.Closed, step);
-                }
-                return Task.CompletedTask;
+                var of = Of((job, round, leaf));
+                of.Closed = Math.Max(of.Closed, step);
             }
-        );
+            return Task.CompletedTask;
+        });
 
     public Task<SecureMessages> ReadAsync(
         string job,
@@ -77,17 +70,14 @@ internal sealed class MemorySecureMessages(FaultPlan faults) : ISecureMessages
     }
 
     public Task ForgetAsync(string job, int beforeRound, CancellationToken cancellationToken) =>
-        faults.ApplyAsync(
-            $"messages forget {job} before {beforeRound}",
-            () =>
-            {
-                lock (_gate)
-                    foreach (var (key, leaf) in _leaves)
-                        if (key.Job == job && key.Round < beforeRound)
-                            leaf.Messages.Clear();
-                return Task.CompletedTask;
-            }
-        );
+        faults.ApplyAsync($"messages forget {job} before {beforeRound}", () =>
+        {
+            lock (_gate)
+                foreach (var (key, leaf) in _leaves)
+                    if (key.Job == job && key.Round < beforeRound)
+                        leaf.Messages.Clear();
+            return Task.CompletedTask;
+        });
 
     private LedgerResult Add(SecureMessage message)
     {

@@ -93,9 +93,8 @@ public sealed class PrivacyBudgetTests
         await world.SubmitAsync(
             Job("second", PrivacyKind.Central, CohortSelection.Sample, OneRoundOnly)
         );
-        var waiting = await world.WaitAsync(
-            "second",
-            job => job.Round > 0 || job.Error is not null
+        var waiting = await world.WaitAsync("second", job =>
+            job.Round > 0 || job.Error is not null
         );
         Assert.Equal(0, waiting.Round);
 
@@ -170,28 +169,26 @@ public sealed class PrivacyBudgetTests
         CohortSelection selection,
         double deviceEpsilon
     ) =>
-        JobWorld.Spec(
-            name,
-            spec =>
-                spec with
+        JobWorld.Spec(name, spec =>
+            spec with
+            {
+                Seed = 1,
+                Cohort = spec.Cohort with
                 {
-                    Seed = 1,
-                    Cohort = spec.Cohort with
-                    {
-                        Selection = selection,
-                        Rate = selection is CohortSelection.Poisson ? 0.999 : 0,
-                        Overprovision = 1,
-                    },
-                    Stop = new StoppingSpec { Rounds = 5 },
-                    Privacy = new()
-                    {
-                        Type = type,
-                        Epsilon = 100,
-                        Delta = 1e-5,
-                        Noise = 1,
-                        DeviceEpsilon = deviceEpsilon,
-                    },
-                }
+                    Selection = selection,
+                    Rate = selection is CohortSelection.Poisson ? 0.999 : 0,
+                    Overprovision = 1,
+                },
+                Stop = new StoppingSpec { Rounds = 5 },
+                Privacy = new()
+                {
+                    Type = type,
+                    Epsilon = 100,
+                    Delta = 1e-5,
+                    Noise = 1,
+                    DeviceEpsilon = deviceEpsilon,
+                },
+            }
         );
 
     private static async Task<double> RhoAsync(JobWorld world, long device) =>

@@ -22,10 +22,11 @@ public sealed class RoundRulesTests
     [Fact]
     public async Task With_the_median_a_malicious_device_cannot_move_the_weights()
     {
-        await using var world = await RoundsWorld.StartAsync(
-            2,
-            Start,
-            static spec => spec with { Aggregation = new AggregationSpec { Rule = "median" } }
+        await using var world = await RoundsWorld.StartAsync(2, Start, static spec =>
+            spec with
+            {
+                Aggregation = new AggregationSpec { Rule = "median" },
+            }
         );
         await world.OpenAsync(leaves: 2);
         // Devices 1 to 9 send their number; the last sends an outlier.
@@ -46,19 +47,16 @@ public sealed class RoundRulesTests
     {
         const double Clip = 2;
         const double Noise = 0.5;
-        await using var world = await RoundsWorld.StartAsync(
-            1,
-            Start,
-            static spec =>
-                spec with
+        await using var world = await RoundsWorld.StartAsync(1, Start, static spec =>
+            spec with
+            {
+                Privacy = new PrivacySpec
                 {
-                    Privacy = new PrivacySpec
-                    {
-                        Epsilon = 100,
-                        Noise = Noise,
-                        Clip = Clip,
-                    },
-                }
+                    Epsilon = 100,
+                    Noise = Noise,
+                    Clip = Clip,
+                },
+            }
         );
         await world.OpenAsync(clip: Clip);
         // Each norm far exceeds the clip, whatever the example count.
@@ -85,20 +83,17 @@ public sealed class RoundRulesTests
     )
     {
         const double Clip = 20;
-        await using var world = await RoundsWorld.StartAsync(
-            1,
-            Start,
-            spec =>
-                spec with
+        await using var world = await RoundsWorld.StartAsync(1, Start, spec =>
+            spec with
+            {
+                Strategy = spec.Strategy with { Type = strategy },
+                Privacy = new PrivacySpec
                 {
-                    Strategy = spec.Strategy with { Type = strategy },
-                    Privacy = new PrivacySpec
-                    {
-                        Epsilon = 1000,
-                        Noise = 0.1,
-                        Clip = Clip,
-                    },
-                }
+                    Epsilon = 1000,
+                    Noise = 0.1,
+                    Clip = Clip,
+                },
+            }
         );
         await world.OpenAsync(clip: Clip);
         // Norms of 0, 14.1 and 141. The example counts must not matter.
@@ -116,14 +111,11 @@ public sealed class RoundRulesTests
     [Fact]
     public async Task A_round_that_would_exceed_the_privacy_budget_reveals_nothing()
     {
-        await using var world = await RoundsWorld.StartAsync(
-            1,
-            Start,
-            static spec =>
-                spec with
-                {
-                    Privacy = new PrivacySpec { Epsilon = 0.5, Noise = 1 },
-                }
+        await using var world = await RoundsWorld.StartAsync(1, Start, static spec =>
+            spec with
+            {
+                Privacy = new PrivacySpec { Epsilon = 0.5, Noise = 1 },
+            }
         );
         await world.OpenAsync(clip: 0.1);
         for (var device = 1; device <= Devices; device++)
@@ -140,14 +132,11 @@ public sealed class RoundRulesTests
     [Fact]
     public async Task An_update_with_a_far_larger_norm_or_another_direction_than_the_last_round_is_rejected()
     {
-        await using var world = await RoundsWorld.StartAsync(
-            1,
-            Start,
-            static spec =>
-                spec with
-                {
-                    Screening = new ScreeningSpec { OutlierFactor = 3, MinCosine = 0 },
-                }
+        await using var world = await RoundsWorld.StartAsync(1, Start, static spec =>
+            spec with
+            {
+                Screening = new ScreeningSpec { OutlierFactor = 3, MinCosine = 0 },
+            }
         );
         await world.OpenAsync();
         foreach (var device in (int[])[1, 2, 3])
@@ -246,20 +235,17 @@ public sealed class RoundRulesTests
     [Fact]
     public async Task With_local_privacy_noisy_updates_are_not_clipped()
     {
-        await using var world = await RoundsWorld.StartAsync(
-            1,
-            Start,
-            static spec =>
-                spec with
+        await using var world = await RoundsWorld.StartAsync(1, Start, static spec =>
+            spec with
+            {
+                Privacy = new PrivacySpec
                 {
-                    Privacy = new PrivacySpec
-                    {
-                        Type = PrivacyKind.Local,
-                        Epsilon = 100,
-                        Noise = 1,
-                        Clip = 2,
-                    },
-                }
+                    Type = PrivacyKind.Local,
+                    Epsilon = 100,
+                    Noise = 1,
+                    Clip = 2,
+                },
+            }
         );
         await world.OpenAsync(clip: 2);
         // Each has a norm of 141, like noise on 20,000 values.

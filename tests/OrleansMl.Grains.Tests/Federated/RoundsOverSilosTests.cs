@@ -34,9 +34,8 @@ public sealed class RoundsOverSilosTests
                         world.SendAsync(device, Update(start, device, round), device % silos)
                     )
             );
-            Assert.All(
-                answers,
-                answer => Assert.Equal((true, round), (answer.Accepted, answer.Round))
+            Assert.All(answers, answer =>
+                Assert.Equal((true, round), (answer.Accepted, answer.Round))
             );
 
             var sealing = await world.SealAsync();

@@ -110,10 +110,7 @@ internal sealed class ScriptedJob : IOutgoingGrainCallFilter
         (T)await Of(round, what).Task.WaitAsync(TestContext.Current.CancellationToken);
 
     private TaskCompletionSource<object> Of(int round, string what) =>
-        _told.GetOrAdd(
-            (round, what),
-            static _ => new TaskCompletionSource<object>(
-                TaskCreationOptions.RunContinuationsAsynchronously
-            )
-        );
+        _told.GetOrAdd((round, what), static _ => new TaskCompletionSource<object>(
+            TaskCreationOptions.RunContinuationsAsynchronously
+        ));
 }

@@ -32,41 +32,32 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
     public static ArtifactId Artifact(string name) =>
         ArtifactId.Of(System.Text.Encoding.UTF8.GetBytes(name));
 
-    public void Prepare(PreparationSpec request) =>
-        Report(
-            request.Job,
-            0,
-            job =>
-                job.PreparedAsync(
-                    new PreparedModel
-                    {
-                        Start = request.Spec.Model.Start!.Value,
-                        Base = Artifact("first weights"),
-                        BaseBytes = 100,
-                        Layout = Artifact("layout"),
-                        Model = Model,
-                        Elements = 2,
-                    },
-                    CancellationToken.None
-                )
-        );
+    public void Prepare(PreparationSpec request) => Report(request.Job, 0, job => job.PreparedAsync(
+                new PreparedModel
+                {
+                    Start = request.Spec.Model.Start!.Value,
+                    Base = Artifact("first weights"),
+                    BaseBytes = 100,
+                    Layout = Artifact("layout"),
+                    Model = Model,
+                    Elements = 2,
+                },
+                CancellationToken.None
+            ));
 
     public void Combine(CombineRound request)
     {
         if (request.Made is { } made)
         {
-            Report(
-                request.Round.Job,
-                request.Round.Round,
-                job =>
-                    job.CombinedAsync(
-                        request.Round.Round,
-                        made with
-                        {
-                            Onnx = Artifact($"onnx {made.Base}"),
-                        },
-                        CancellationToken.None
-                    )
+            Report(request.Round.Job, request.Round.Round, job =>
+                job.CombinedAsync(
+                    request.Round.Round,
+                    made with
+                    {
+                        Onnx = Artifact($"onnx {made.Base}"),
+                    },
+                    CancellationToken.None
+                )
             );
             return;
         }
@@ -77,23 +68,18 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
                 $"{request.Round.Base} {request.ServerState} {string.Join(' ', request.Leaves.Select(leaf => leaf.Sum))}"
             )
         );
-        Report(
-            request.Round.Job,
-            request.Round.Round,
-            job =>
-                job.CombinedAsync(
-                    request.Round.Round,
-                    new CombinedRound
-                    {
-                        Updates = request.Leaves.Sum(leaf => leaf.Updates),
-                        Base = next,
-                        ServerState = Artifact($"state {next}"),
-                        Onnx = request.Register ? Artifact($"onnx {next}") : null,
-                        Evaluations = request.Evaluate ? [Score(request.Round.Round)] : [],
-                    },
-                    CancellationToken.None
-                )
-        );
+        Report(request.Round.Job, request.Round.Round, job => job.CombinedAsync(
+                request.Round.Round,
+                new CombinedRound
+                {
+                    Updates = request.Leaves.Sum(leaf => leaf.Updates),
+                    Base = next,
+                    ServerState = Artifact($"state {next}"),
+                    Onnx = request.Register ? Artifact($"onnx {next}") : null,
+                    Evaluations = request.Evaluate ? [Score(request.Round.Round)] : [],
+                },
+                CancellationToken.None
+            ));
     }
 
     public void Abandon(string job) => Abandoned.Enqueue(job);

@@ -117,9 +117,8 @@ public sealed class SecureJobTests
         Assert.Contains("No updates were revealed", first.Error);
         Assert.NotEmpty(rejected.Message);
         // No secret share was revealed.
-        Assert.DoesNotContain(
-            world.Messages.Written,
-            message => message.Round == 1 && message.Step == (int)SecureStep.Unmask
+        Assert.DoesNotContain(world.Messages.Written, message =>
+            message.Round == 1 && message.Step == (int)SecureStep.Unmask
         );
         double[] expected = [1, 2];
         Average(expected, next.Devices);
@@ -138,15 +137,12 @@ public sealed class SecureJobTests
         var struck = 0;
         world.Faults.Arm(1, after, "end of step");
 
-        var weights = await RunAsync(
-            "disturbed",
-            async fleet =>
-            {
-                await world.Cluster.DeactivateAsync(fleet.Leaf);
-                struck += world.Faults.Struck ? 1 : 0;
-                world.Faults.Arm(1, after, "end of step");
-            }
-        );
+        var weights = await RunAsync("disturbed", async fleet =>
+        {
+            await world.Cluster.DeactivateAsync(fleet.Leaf);
+            struck += world.Faults.Struck ? 1 : 0;
+            world.Faults.Arm(1, after, "end of step");
+        });
 
         Assert.Equal(expected, weights);
         Assert.InRange(struck, 1, 4);
@@ -169,20 +165,16 @@ public sealed class SecureJobTests
     {
         using var authority = new Authority();
         using var anonymous = new Authority();
-        await using var world = await JobWorld.StartAsync(
-            realWork: true,
-            configure: services =>
-                services.Configure<FederatedOptions>(options =>
-                    options.DeviceAuthority = Convert.ToHexString(authority.PublicKey)
-                )
+        await using var world = await JobWorld.StartAsync(realWork: true, configure: services =>
+            services.Configure<FederatedOptions>(options =>
+                options.DeviceAuthority = Convert.ToHexString(authority.PublicKey)
+            )
         );
         await world.SubmitAsync(
             Spec("phones", change: secure => secure with { Mode = SecureMode.Active })
         );
-        using var fleet = await OpenAsync(
-            world,
-            "phones",
-            identity: device => (device == Devices ? anonymous : authority).Certify(device)
+        using var fleet = await OpenAsync(world, "phones", identity: device =>
+            (device == Devices ? anonymous : authority).Certify(device)
         );
         Assert.Contains(SecureStep.Consistency, fleet.Steps);
         var liar = fleet.Devices[^1];
@@ -245,24 +237,22 @@ public sealed class SecureJobTests
         int rounds = 1,
         Func<SecureSpec, SecureSpec>? change = null
     ) =>
-        JobWorld.Spec(
-            name,
-            spec =>
-                spec with
+        JobWorld.Spec(name, spec =>
+            spec with
+            {
+                Cohort = spec.Cohort with
                 {
-                    Cohort = spec.Cohort with
-                    {
-                        Size = Devices,
-                        Quorum = Devices - 1,
-                        Overprovision = 1,
-                        Deadline = TimeSpan.FromMinutes(14),
-                    },
-                    Work = spec.Work with { MaxExamples = 1_000 },
-                    Secure = (change ?? (static secure => secure))(
-                        new SecureSpec { StepTime = TimeSpan.FromMinutes(2) }
-                    ),
-                    Stop = spec.Stop with { Rounds = rounds },
-                }
+                    Size = Devices,
+                    Quorum = Devices - 1,
+                    Overprovision = 1,
+                    Deadline = TimeSpan.FromMinutes(14),
+                },
+                Work = spec.Work with { MaxExamples = 1_000 },
+                Secure = (change ?? (static secure => secure))(
+                    new SecureSpec { StepTime = TimeSpan.FromMinutes(2) }
+                ),
+                Stop = spec.Stop with { Rounds = rounds },
+            }
         );
 
     internal static async Task<MaskingFleet> OpenAsync(

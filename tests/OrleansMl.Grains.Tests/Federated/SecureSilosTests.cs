@@ -25,21 +25,13 @@ public sealed class SecureSilosTests
             SafetensorsTensor.Of("w", [Elements], new float[Elements]),
         ]);
         // One for each step, and one that is left.
-        await using var world = await RoundsWorld.StartAsync(
-            5,
-            start,
-            static spec =>
-                spec with
-                {
-                    Cohort = spec.Cohort with
-                    {
-                        Size = Devices,
-                        Quorum = Devices,
-                        Overprovision = 1,
-                    },
-                    Work = spec.Work with { MaxExamples = 1_000 },
-                    Secure = new SecureSpec(),
-                }
+        await using var world = await RoundsWorld.StartAsync(5, start, static spec =>
+            spec with
+            {
+                Cohort = spec.Cohort with { Size = Devices, Quorum = Devices, Overprovision = 1 },
+                Work = spec.Work with { MaxExamples = 1_000 },
+                Secure = new SecureSpec(),
+            }
         );
         await world.OpenAsync();
         using var over = CancellationTokenSource.CreateLinkedTokenSource(GrainCluster.Cancel);

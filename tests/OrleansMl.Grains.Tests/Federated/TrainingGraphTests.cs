@@ -81,8 +81,7 @@ public sealed class TrainingGraphTests
     }
 
     private Task<JobWorld> StartAsync() =>
-        JobWorld.StartAsync(
-            realWork: true,
-            configure: services => services.AddSingleton<IDevicePackages>(_packages)
+        JobWorld.StartAsync(realWork: true, configure: services =>
+            services.AddSingleton<IDevicePackages>(_packages)
         );
 }

@@ -160,12 +160,10 @@ public sealed class FlowGrainTests
     {
         var groups = DispatchProxy.Create<IConsumerGroups, SeenGroups>();
         var seen = ((SeenGroups)(object)groups).Groups;
-        await using var world = await StartAsync(
-            slots: 0,
-            services =>
-                services
-                    .AddSingleton(groups)
-                    .AddSingleton(DispatchProxy.Create<IEventPublisher, SeenGroups>())
+        await using var world = await StartAsync(slots: 0, services =>
+            services
+                .AddSingleton(groups)
+                .AddSingleton(DispatchProxy.Create<IEventPublisher, SeenGroups>())
         );
         var flow = Flow(world);
         await flow.SetAsync(
@@ -211,12 +209,10 @@ public sealed class FlowGrainTests
     [Fact]
     public async Task A_redelivered_event_schedules_the_wake_up_that_a_failure_prevented()
     {
-        await using var world = await StartAsync(
-            slots: 0,
-            services =>
-                services
-                    .AddSingleton(DispatchProxy.Create<IConsumerGroups, SeenGroups>())
-                    .AddSingleton(DispatchProxy.Create<IEventPublisher, SeenGroups>())
+        await using var world = await StartAsync(slots: 0, services =>
+            services
+                .AddSingleton(DispatchProxy.Create<IConsumerGroups, SeenGroups>())
+                .AddSingleton(DispatchProxy.Create<IEventPublisher, SeenGroups>())
         );
         var flow = Flow(world);
         await flow.SetAsync(

@@ -42,9 +42,8 @@ public sealed class LargeClusterLinkTests
         _links.WithSlowCalls.Add("s3");
         _links.Run(8);
 
-        Assert.All(
-            Silos.Except(["s11"]),
-            silo => Assert.Contains("s3 cannot reach silo s11", _links.StatusOf(silo).Outage)
+        Assert.All(Silos.Except(["s11"]), silo =>
+            Assert.Contains("s3 cannot reach silo s11", _links.StatusOf(silo).Outage)
         );
     }
 

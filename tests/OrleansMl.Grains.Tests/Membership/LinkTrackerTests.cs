@@ -98,9 +98,8 @@ public sealed class LinkTrackerTests
     {
         _links.Cut(Database, "a", "b", "c");
         _links.Run(600);
-        Assert.All(
-            ["a", "b", "c"],
-            silo => Assert.Equal(TimeSpan.Zero, _links.StatusOf(silo).Unconfirmed)
+        Assert.All(["a", "b", "c"], silo =>
+            Assert.Equal(TimeSpan.Zero, _links.StatusOf(silo).Unconfirmed)
         );
 
         foreach (var silo in (string[])["a", "b", "c"])

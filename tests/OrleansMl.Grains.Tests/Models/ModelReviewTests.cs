@@ -58,9 +58,8 @@ public sealed class ModelReviewTests(SharedCluster shared) : IClassFixture<Share
 
         Assert.False(version.Promotion!.Promoted);
         Assert.StartsWith("the version is awaiting approval", version.Promotion.Reason);
-        Assert.Contains(
-            shared.Cluster.Audit.Records,
-            record => record.Action == "model.propose" && record.Subject == $"model/{_model}"
+        Assert.Contains(shared.Cluster.Audit.Records, record =>
+            record.Action == "model.propose" && record.Subject == $"model/{_model}"
         );
         Assert.Equal(1, model.Aliases["champion"]);
         Assert.Equal(2, Assert.Single(model.Proposals).Version);

@@ -169,9 +169,8 @@ public sealed class QualityTests
         );
 
         await Assert.ThrowsAsync<InvalidInputException>(() => bad);
-        Assert.All(
-            results,
-            result => Assert.Equal((1, 1), (result.Counted, result.Quality!.Joined))
+        Assert.All(results, result =>
+            Assert.Equal((1, 1), (result.Counted, result.Quality!.Joined))
         );
         var traffic = await watched
             .Cluster.Grains.GetGrain<IModelTrafficGrain>("churn")

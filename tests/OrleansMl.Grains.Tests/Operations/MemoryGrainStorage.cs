@@ -74,36 +74,30 @@ internal sealed class MemoryGrainStorage(FaultPlan faults) : IGrainStorage, ISto
     }
 
     public Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        faults.ApplyAsync(
-            $"state {KeyOf(stateName, grainId)}",
-            () =>
-            {
-                var key = KeyOf(stateName, grainId);
-                var version = Check(key, grainState.ETag) + 1;
-                _rows[key] = (
-                    JsonSerializer.SerializeToUtf8Bytes(grainState.State, ContractsJson.Options),
-                    version
-                );
-                Writes++;
-                grainState.ETag = version.ToString(CultureInfo.InvariantCulture);
-                grainState.RecordExists = true;
-                return Task.CompletedTask;
-            }
-        );
+        faults.ApplyAsync($"state {KeyOf(stateName, grainId)}", () =>
+        {
+            var key = KeyOf(stateName, grainId);
+            var version = Check(key, grainState.ETag) + 1;
+            _rows[key] = (
+                JsonSerializer.SerializeToUtf8Bytes(grainState.State, ContractsJson.Options),
+                version
+            );
+            Writes++;
+            grainState.ETag = version.ToString(CultureInfo.InvariantCulture);
+            grainState.RecordExists = true;
+            return Task.CompletedTask;
+        });
 
     public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        faults.ApplyAsync(
-            $"clear {grainId}",
-            () =>
-            {
-                var key = KeyOf(stateName, grainId);
-                Check(key, grainState.ETag);
-                _rows.TryRemove(key, out _);
-                grainState.ETag = null;
-                grainState.RecordExists = false;
-                return Task.CompletedTask;
-            }
-        );
+        faults.ApplyAsync($"clear {grainId}", () =>
+        {
+            var key = KeyOf(stateName, grainId);
+            Check(key, grainState.ETag);
+            _rows.TryRemove(key, out _);
+            grainState.ETag = null;
+            grainState.RecordExists = false;
+            return Task.CompletedTask;
+        });
 
     // A grain's main state is named after its type; any other state has its own row.
     private static string KeyOf(string stateName, GrainId grainId) =>

@@ -95,9 +95,8 @@ public sealed class ApiKeyRingGrainTests
             );
 
         Assert.True((await Ring(cluster).RotateAsync(rotate, Cancel)).Repeated);
-        Assert.All(
-            (await Ring(cluster).GetAsync(Cancel)).Keys,
-            key => Assert.Null(key.Key.RevokedAt)
+        Assert.All((await Ring(cluster).GetAsync(Cancel)).Keys, key =>
+            Assert.Null(key.Key.RevokedAt)
         );
     }
 
@@ -107,15 +106,12 @@ public sealed class ApiKeyRingGrainTests
         await using var cluster = await GrainCluster.StartAsync();
         await Ring(cluster).CreateAsync(New("a", "s1"), Cancel);
         await cluster.DeactivateAsync(Ring(cluster));
-        cluster.Storage.Rewrite(
-            $"{Ring(cluster).GetGrainId()}",
-            json =>
-            {
-                var old = json.Replace(",\"kind\":\"create\"", "", StringComparison.Ordinal);
-                Assert.NotEqual(json, old);
-                return old;
-            }
-        );
+        cluster.Storage.Rewrite($"{Ring(cluster).GetGrainId()}", json =>
+        {
+            var old = json.Replace(",\"kind\":\"create\"", "", StringComparison.Ordinal);
+            Assert.NotEqual(json, old);
+            return old;
+        });
 
         Assert.True((await Ring(cluster).CreateAsync(New("a", "s2"), Cancel)).Repeated);
     }

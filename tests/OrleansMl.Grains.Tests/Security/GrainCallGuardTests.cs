@@ -44,21 +44,16 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
 
         await RejectedAsync(null, () => cluster.Model("m").GetAsync(Cancel));
         await RejectedAsync(null, () => cluster.Pool.GetAsync(Cancel));
-        await RejectedAsync(
-            null,
-            () => cluster.Grains.GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key).GetAsync(Cancel)
+        await RejectedAsync(null, () =>
+            cluster.Grains.GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key).GetAsync(Cancel)
         );
-        await RejectedAsync(
-            null,
-            () => cluster.Grains.GetGrain<IManagementGrain>(0).GetHosts(true, Cancel)
+        await RejectedAsync(null, () =>
+            cluster.Grains.GetGrain<IManagementGrain>(0).GetHosts(true, Cancel)
         );
-        await RejectedAsync(
-            null,
-            async () =>
-            {
-                await foreach (var _ in cluster.Run("r").WatchAsync(Cancel)) { }
-            }
-        );
+        await RejectedAsync(null, async () =>
+        {
+            await foreach (var _ in cluster.Run("r").WatchAsync(Cancel)) { }
+        });
     }
 
     [Fact]
@@ -77,26 +72,22 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         };
 
         Assert.NotNull(await WithAsync(reader, () => cluster.Model("m").GetAsync(Cancel)));
-        var rejected = await RejectedAsync(
-            reader,
-            () => cluster.Model("m").MoveAliasAsync(move, Cancel)
+        var rejected = await RejectedAsync(reader, () =>
+            cluster.Model("m").MoveAliasAsync(move, Cancel)
         );
         Assert.Contains("operator", rejected, StringComparison.Ordinal);
         // No role grants access to silo-internal or Orleans system calls.
         Assert.Contains(
             "is not available to clients",
-            await RejectedAsync(
-                admin,
-                () =>
-                    cluster.Grains.GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key).GetAsync(Cancel)
+            await RejectedAsync(admin, () =>
+                cluster.Grains.GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key).GetAsync(Cancel)
             ),
             StringComparison.Ordinal
         );
         Assert.Contains(
             "is not available to clients",
-            await RejectedAsync(
-                admin,
-                () => cluster.Grains.GetGrain<IManagementGrain>(0).GetHosts(true, Cancel)
+            await RejectedAsync(admin, () =>
+                cluster.Grains.GetGrain<IManagementGrain>(0).GetHosts(true, Cancel)
             ),
             StringComparison.Ordinal
         );
@@ -117,29 +108,23 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
             By = "somebody else",
         };
 
-        var moved = await WithAsync(
-            token,
-            () => cluster.Model("moved").MoveAliasAsync(move, Cancel)
+        var moved = await WithAsync(token, () =>
+            cluster.Model("moved").MoveAliasAsync(move, Cancel)
         );
-        await RejectedAsync(
-            Issue(cluster, AccessRole.Predictor),
-            () => cluster.Model("moved").MoveAliasAsync(move with { CommandId = "other" }, Cancel)
+        await RejectedAsync(Issue(cluster, AccessRole.Predictor), () =>
+            cluster.Model("moved").MoveAliasAsync(move with { CommandId = "other" }, Cancel)
         );
-        var set = await WithAsync(
-            token,
-            () =>
-                cluster
-                    .Grains.GetGrain<IModelServingGrain>("moved")
-                    .SetAsync(
-                        new ServingPolicyChange
-                        {
-                            CommandId = "set",
-                            Policy = new ServingPolicy { Batching = new BatchingPolicy() },
-                            By = "somebody else",
-                        },
-                        Cancel
-                    )
-        );
+        var set = await WithAsync(token, () => cluster
+                .Grains.GetGrain<IModelServingGrain>("moved")
+                .SetAsync(
+                    new ServingPolicyChange
+                    {
+                        CommandId = "set",
+                        Policy = new ServingPolicy { Batching = new BatchingPolicy() },
+                        By = "somebody else",
+                    },
+                    Cancel
+                ));
 
         Assert.Equal("shop", moved.History[0].By);
         Assert.Equal("shop", set.ChangedBy);
@@ -196,9 +181,8 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
 
         Assert.NotNull(await WithAsync(token, () => cluster.Model("shop-a").GetAsync(Cancel)));
         Assert.NotNull(
-            await WithAsync(
-                token,
-                () => cluster.Grains.GetGrain<IModelVersionGrain>("shop-a@1").GetAsync(Cancel)
+            await WithAsync(token, () =>
+                cluster.Grains.GetGrain<IModelVersionGrain>("shop-a@1").GetAsync(Cancel)
             )
         );
         Assert.Contains(
@@ -208,9 +192,8 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         );
         Assert.Contains(
             "all models",
-            await RejectedAsync(
-                token,
-                () => cluster.Grains.GetGrain<IFlowGrain>("f").GetAsync(Cancel)
+            await RejectedAsync(token, () =>
+                cluster.Grains.GetGrain<IFlowGrain>("f").GetAsync(Cancel)
             ),
             StringComparison.Ordinal
         );
@@ -292,9 +275,8 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         Assert.Equal(made.Id, Of<ClusterKeyRing>(cluster, 1).Active!.Id);
 
         await WithAsync(old, () => cluster.Model("m").GetAsync(Cancel));
-        await WithAsync(
-            Issue(cluster, AccessRole.Reader),
-            () => cluster.Model("m").GetAsync(Cancel)
+        await WithAsync(Issue(cluster, AccessRole.Reader), () =>
+            cluster.Model("m").GetAsync(Cancel)
         );
         await RegisterAsync(cluster, "n");
         cluster.Time.Advance(TimeSpan.FromHours(2));
@@ -302,11 +284,9 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         await RefreshAsync(cluster);
         Assert.Equal([made.Id], Of<ClusterKeyRing>(cluster).Keys.Select(key => key.Id));
         await RejectedAsync(old, () => cluster.Model("m").GetAsync(Cancel));
-        Assert.Contains(
-            cluster.Audit.Records,
-            entry =>
-                entry is { Action: "cluster.key.retire", Actor: "rule rotation" }
-                && entry.Outcome == AuditOutcome.Done
+        Assert.Contains(cluster.Audit.Records, entry =>
+            entry is { Action: "cluster.key.retire", Actor: "rule rotation" }
+            && entry.Outcome == AuditOutcome.Done
         );
     }
 
@@ -321,9 +301,8 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
         await RefreshAsync(cluster);
 
         Assert.Equal(2, Of<ClusterKeyRing>(cluster).Keys.Count);
-        var entry = Assert.Single(
-            cluster.Audit.Records,
-            entry => entry is { Action: "cluster.key.rotate" } && entry.Outcome == AuditOutcome.Done
+        var entry = Assert.Single(cluster.Audit.Records, entry =>
+            entry is { Action: "cluster.key.rotate" } && entry.Outcome == AuditOutcome.Done
         );
         Assert.Equal(("rule rotation", "key k1 -> k2"), (entry.Actor, entry.Detail));
     }

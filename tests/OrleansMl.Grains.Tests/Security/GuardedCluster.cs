@@ -28,9 +28,8 @@ internal static class GuardedCluster
             services =>
             {
                 services.AddSingleton<IClusterKeys>(provider =>
-                    LazyInitializer.EnsureInitialized(
-                        ref keys,
-                        () => new MemoryClusterKeys(provider.GetRequiredService<TimeProvider>())
+                    LazyInitializer.EnsureInitialized(ref keys, () =>
+                        new MemoryClusterKeys(provider.GetRequiredService<TimeProvider>())
                     )
                 );
                 services.AddSingleton<IArtifactStore, FolderArtifacts>();

@@ -25,12 +25,10 @@ public sealed class TrainingByClientsTests
         var token = Issue(cluster, AccessRole.Trainer, "shop-*");
 
         var queued = await WithAsync(token, () => SubmitAsync(cluster.Grains, "mine", "shop-a"));
-        var check = await WithAsync(
-            token,
-            () =>
-                cluster
-                    .Grains.GetGrain<ITrainingGrain>("mine")
-                    .CheckAsync(Configuration("shop-a"), Cancel)
+        var check = await WithAsync(token, () =>
+            cluster
+                .Grains.GetGrain<ITrainingGrain>("mine")
+                .CheckAsync(Configuration("shop-a"), Cancel)
         );
         var watched = await WithAsync(token, () => WatchAndCancelAsync("mine"));
         var misfit = await Assert.ThrowsAsync<InvalidInputException>(() =>
@@ -48,9 +46,8 @@ public sealed class TrainingByClientsTests
         Assert.Contains("'age'", detail.Message, StringComparison.Ordinal);
         Assert.Contains(
             "trainer",
-            await RejectedAsync(
-                Issue(cluster, AccessRole.Reader),
-                () => SubmitAsync(cluster.Grains, "theirs", "shop-a")
+            await RejectedAsync(Issue(cluster, AccessRole.Reader), () =>
+                SubmitAsync(cluster.Grains, "theirs", "shop-a")
             ),
             StringComparison.Ordinal
         );

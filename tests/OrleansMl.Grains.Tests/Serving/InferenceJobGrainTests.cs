@@ -226,22 +226,18 @@ public sealed class InferenceJobGrainTests
         };
         await Job(cluster).SubmitAsync(spec, GrainCluster.Cancel);
         await cluster.DeactivateAsync(Job(cluster));
-        cluster.Storage.Rewrite(
-            $"{Job(cluster).GetGrainId()}",
-            _ =>
-                JsonSerializer.Serialize(
-                    new
-                    {
-                        spec,
-                        phase = "running",
-                        attempt = 3,
-                        silo = "old",
-                        chunks = new[] { chunk },
-                        submittedAt = cluster.Time.GetUtcNow(),
-                    },
-                    ContractsJson.Options
-                )
-        );
+        cluster.Storage.Rewrite($"{Job(cluster).GetGrainId()}", _ => JsonSerializer.Serialize(
+                new
+                {
+                    spec,
+                    phase = "running",
+                    attempt = 3,
+                    silo = "old",
+                    chunks = new[] { chunk },
+                    submittedAt = cluster.Time.GetUtcNow(),
+                },
+                ContractsJson.Options
+            ));
 
         var done = await WaitAsync(cluster, InferenceJobPhase.Succeeded);
 

@@ -118,15 +118,12 @@ public sealed class RunRestartTests
         await run.ReportCheckpointAsync(1, TestRuns.Checkpoint("r1", 10), Cancel);
 
         await cluster.DeactivateAsync(run);
-        cluster.Storage.Rewrite(
-            $"{run.GetGrainId()}",
-            json =>
-            {
-                var state = JsonNode.Parse(json)!;
-                state["spec"]!["defaultsRevision"] = revision;
-                return state.ToJsonString();
-            }
-        );
+        cluster.Storage.Rewrite($"{run.GetGrainId()}", json =>
+        {
+            var state = JsonNode.Parse(json)!;
+            state["spec"]!["defaultsRevision"] = revision;
+            return state.ToJsonString();
+        });
         return run;
     }
 }

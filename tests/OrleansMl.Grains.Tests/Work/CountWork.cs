@@ -9,14 +9,11 @@ namespace OrleansMl.Grains.Tests.Work;
 internal sealed class CountWork(TimeProvider time) : IWork<CountWork.Request, CountWork.Progress>
 {
     public static void Register(IServiceCollection services) =>
-        services.AddWork<CountWork>(
-            "count",
-            options =>
-            {
-                options.Slots = _ => 2;
-                options.QueueLimit = 10;
-            }
-        );
+        services.AddWork<CountWork>("count", options =>
+        {
+            options.Slots = _ => 2;
+            options.QueueLimit = 10;
+        });
 
     public async Task<Progress> RunAsync(
         WorkContext<Request, Progress> work,

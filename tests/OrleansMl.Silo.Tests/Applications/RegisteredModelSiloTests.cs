@@ -77,15 +77,13 @@ public sealed class RegisteredModelSiloTests
         var rows = (
             await grains.GetGrain<IDatasetGrain>(status.Dataset).GetVersionAsync(null, Cancel)
         )!;
-        Assert.All(
-            ["CustomerId", "Total", "CustomerId_count_2d"],
-            name =>
-                Assert.Equal(
-                    700,
-                    rows.Statistics.SelectMany(split => split.Columns)
-                        .Where(column => column.Column == name)
-                        .Sum(column => column.Count)
-                )
+        Assert.All(["CustomerId", "Total", "CustomerId_count_2d"], name =>
+            Assert.Equal(
+                700,
+                rows.Statistics.SelectMany(split => split.Columns)
+                    .Where(column => column.Column == name)
+                    .Sum(column => column.Count)
+            )
         );
     }
 

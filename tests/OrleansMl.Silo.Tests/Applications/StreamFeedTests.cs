@@ -53,9 +53,8 @@ public sealed class StreamFeedTests
         RequireProblem("StreamInactivityPeriod");
 
         void RequireProblem(string text) =>
-            Assert.Contains(
-                health.Problems,
-                problem => problem.Contains(text, StringComparison.Ordinal)
+            Assert.Contains(health.Problems, problem =>
+                problem.Contains(text, StringComparison.Ordinal)
             );
 
         async Task<UnsteadyTopic> SendDuringOutageAsync(string provider, params int[][] batches)
@@ -78,31 +77,23 @@ public sealed class StreamFeedTests
 
     private static void AddStreams(ISiloBuilder silo) =>
         silo.AddMemoryGrainStorage("PubSubStore")
-            .AddMemoryStreams(
-                "kept",
-                streams =>
-                    streams.ConfigurePullingAgent(agent =>
-                        agent.Configure(options => options.MaxEventDeliveryTime = Short)
-                    )
+            .AddMemoryStreams("kept", streams =>
+                streams.ConfigurePullingAgent(agent =>
+                    agent.Configure(options => options.MaxEventDeliveryTime = Short)
+                )
             )
-            .AddMemoryStreams(
-                "idle",
-                streams =>
-                    streams.ConfigurePullingAgent(agent =>
-                        agent.Configure(options => options.StreamInactivityPeriod = Short)
-                    )
+            .AddMemoryStreams("idle", streams =>
+                streams.ConfigurePullingAgent(agent =>
+                    agent.Configure(options => options.StreamInactivityPeriod = Short)
+                )
             )
-            .AddMemoryStreams(
-                "evicting",
-                streams =>
-                    streams.ConfigureCacheEviction(cache =>
-                        cache.Configure(options =>
-                        {
-                            options.DataMinTimeInCache = Short;
-                            options.DataMaxAgeInCache = Short;
-                        })
-                    )
-            );
+            .AddMemoryStreams("evicting", streams => streams.ConfigureCacheEviction(cache =>
+                    cache.Configure(options =>
+                    {
+                        options.DataMinTimeInCache = Short;
+                        options.DataMaxAgeInCache = Short;
+                    })
+                ));
 
     private static MeterListener Listen(ChannelWriter<string> losses)
     {

@@ -32,11 +32,8 @@ internal sealed class ExpressionTable
         Add("x", ColumnKind.Number, "DOUBLE", () => Invariant(random.Next(-12, 13) / 4.0));
         Add("net weight", ColumnKind.Number, "DOUBLE", () => Invariant(random.NextDouble() * 100));
         Add("flag", ColumnKind.Boolean, "BOOLEAN", () => Pick("true", "false"));
-        Add(
-            "city",
-            ColumnKind.Text,
-            "VARCHAR",
-            () => Pick("Oslo", "oslo", "Évian", "Straße", " Köln ", "a%", "😀l", "yes", "2.5", "")
+        Add("city", ColumnKind.Text, "VARCHAR", () =>
+            Pick("Oslo", "oslo", "Évian", "Straße", " Köln ", "a%", "😀l", "yes", "2.5", "")
         );
         Add("zip", ColumnKind.Text, "VARCHAR", () => Pick("01067", "10115", "80331", "7"));
         Add("ordered", ColumnKind.Date, "TIMESTAMP", Timestamp);

@@ -108,9 +108,8 @@ internal sealed class FederatedSilo : IAsyncDisposable
     {
         var ended = await WaitAsync(job, now => now.EndedAt is not null);
         Assert.True(ended.Phase is FederatedJobPhase.Succeeded, $"{ended.Phase}: {ended.Error}");
-        Assert.All(
-            await Client.Federated.GetRoundsAsync(job, cancellationToken: Token),
-            round => Assert.Equal((RoundPhase.Done, devices), (round.Phase, round.Accepted))
+        Assert.All(await Client.Federated.GetRoundsAsync(job, cancellationToken: Token), round =>
+            Assert.Equal((RoundPhase.Done, devices), (round.Phase, round.Accepted))
         );
         return ended.Base!.Value;
     }

@@ -27,25 +27,22 @@ public sealed class NotifyStepTests
         builder.Logging.ClearProviders();
         await using var receiver = builder.Build();
         receiver.Urls.Add("http://127.0.0.1:0");
-        receiver.MapPost(
-            "/hooks/{what}",
-            async (string what, HttpContext context) =>
-            {
-                using var reader = new StreamReader(context.Request.Body);
-                got.Add(
-                    (
-                        $"{context.Request.Headers["Idempotency-Key"]}",
-                        $"{context.Request.Headers["X-Signature"]}",
-                        await reader.ReadToEndAsync(context.RequestAborted)
-                    )
-                );
-                return Results.StatusCode(
-                    what == "no" ? 400
-                    : got.Count == 1 ? 503
-                    : 200
-                );
-            }
-        );
+        receiver.MapPost("/hooks/{what}", async (string what, HttpContext context) =>
+        {
+            using var reader = new StreamReader(context.Request.Body);
+            got.Add(
+                (
+                    $"{context.Request.Headers["Idempotency-Key"]}",
+                    $"{context.Request.Headers["X-Signature"]}",
+                    await reader.ReadToEndAsync(context.RequestAborted)
+                )
+            );
+            return Results.StatusCode(
+                what == "no" ? 400
+                : got.Count == 1 ? 503
+                : 200
+            );
+        });
         await receiver.StartAsync(Cancel);
         var url = receiver.Urls.Single();
         using var step = new NotifyStep(

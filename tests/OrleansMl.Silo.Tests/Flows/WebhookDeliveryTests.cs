@@ -84,18 +84,16 @@ public sealed class WebhookDeliveryTests
             '.',
             Assert.Single(_received.Select(attempt => attempt.Id).Distinct())
         );
-        Assert.All(
-            _received,
-            attempt =>
-                Assert.Equal(
-                    WebhookHeaders.Sign(
-                        attempt.Id,
-                        attempt.Timestamp,
-                        Encoding.UTF8.GetBytes(attempt.Body),
-                        Secret
-                    ),
-                    attempt.Signature
-                )
+        Assert.All(_received, attempt =>
+            Assert.Equal(
+                WebhookHeaders.Sign(
+                    attempt.Id,
+                    attempt.Timestamp,
+                    Encoding.UTF8.GetBytes(attempt.Body),
+                    Secret
+                ),
+                attempt.Signature
+            )
         );
     }
 
@@ -120,27 +118,24 @@ public sealed class WebhookDeliveryTests
         builder.Logging.ClearProviders();
         await using var receiver = builder.Build();
         receiver.Urls.Add("http://127.0.0.1:0");
-        receiver.MapPost(
-            "/",
-            async context =>
-            {
-                using var reader = new StreamReader(context.Request.Body);
-                var headers = context.Request.Headers;
-                var timestamp = long.Parse(
-                    $"{headers["webhook-timestamp"]}",
-                    CultureInfo.InvariantCulture
-                );
-                _received.Add(
-                    (
-                        $"{headers["webhook-id"]}",
-                        timestamp,
-                        $"{headers["webhook-signature"]}",
-                        await reader.ReadToEndAsync(Token)
-                    )
-                );
-                await respond(context.Response);
-            }
-        );
+        receiver.MapPost("/", async context =>
+        {
+            using var reader = new StreamReader(context.Request.Body);
+            var headers = context.Request.Headers;
+            var timestamp = long.Parse(
+                $"{headers["webhook-timestamp"]}",
+                CultureInfo.InvariantCulture
+            );
+            _received.Add(
+                (
+                    $"{headers["webhook-id"]}",
+                    timestamp,
+                    $"{headers["webhook-signature"]}",
+                    await reader.ReadToEndAsync(Token)
+                )
+            );
+            await respond(context.Response);
+        });
         await receiver.StartAsync(Token);
 
         var url = $"{receiver.Urls.Single()}/";

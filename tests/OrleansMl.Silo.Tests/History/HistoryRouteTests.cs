@@ -32,9 +32,8 @@ public sealed class HistoryRouteTests(ProjectSilo silo) : IClassFixture<ProjectS
         var own = Assert.Single(await ReadAsync(reader, HistoryScope.Model, "a.own"));
         Assert.Equal(3, Requests(own));
         Assert.True(own.Find(HistoryMetrics.LatencyP99)!.Overall > 0);
-        Assert.Contains(
-            own.Marks,
-            mark => mark is { Kind: HistoryMarkKind.Version, Text: "Version 1 registered" }
+        Assert.Contains(own.Marks, mark =>
+            mark is { Kind: HistoryMarkKind.Version, Text: "Version 1 registered" }
         );
         Assert.Equal("Alias staging set to version 1", own.Marks[^1].Text);
 
@@ -84,16 +83,14 @@ public sealed class HistoryRouteTests(ProjectSilo silo) : IClassFixture<ProjectS
         await silo.Admin.Projects.CreateAsync(new ProjectRequest { Name = "c" }, Token);
         await ServeAsync("c.x", requests: 0);
 
-        Assert.DoesNotContain(
-            await ReadAsync(silo.Admin, HistoryScope.Model),
-            each => each.Name == "c.x"
+        Assert.DoesNotContain(await ReadAsync(silo.Admin, HistoryScope.Model), each =>
+            each.Name == "c.x"
         );
         Assert.Equal(0, Requests((await ReadAsync(silo.Admin, HistoryScope.Project, "c"))[0]));
         var successor = (await ReadAsync(silo.Admin, HistoryScope.Model, "c.x"))[0];
         Assert.Equal(0, Requests(successor));
-        Assert.DoesNotContain(
-            successor.Marks,
-            mark => mark.Text.Contains("former", StringComparison.Ordinal)
+        Assert.DoesNotContain(successor.Marks, mark =>
+            mark.Text.Contains("former", StringComparison.Ordinal)
         );
     }
 

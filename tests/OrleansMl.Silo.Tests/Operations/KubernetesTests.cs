@@ -63,13 +63,11 @@ public sealed class KubernetesTests : IDisposable
         ];
 
         Assert.Equal(5, selectors.Count);
-        Assert.All(
-            selectors,
-            selector => Assert.All(selector, label => Assert.Contains(label, labels))
+        Assert.All(selectors, selector =>
+            Assert.All(selector, label => Assert.Contains(label, labels))
         );
-        Assert.Contains(
-            objects.OfType<V1Service>(),
-            service => service.Metadata.Name == set.Spec.ServiceName
+        Assert.Contains(objects.OfType<V1Service>(), service =>
+            service.Metadata.Name == set.Spec.ServiceName
         );
         var account = set.Spec.Template.Spec.ServiceAccountName;
         Assert.Equal(account, Single<V1ServiceAccount>(objects).Metadata.Name);
@@ -81,9 +79,8 @@ public sealed class KubernetesTests : IDisposable
     [InlineData("autoscaling", typeof(V2HorizontalPodAutoscaler))]
     [InlineData("mutual-tls", typeof(V1StatefulSet))]
     public void The_parts_are_objects_that_Kubernetes_knows(string part, Type type) =>
-        Assert.Contains(
-            KubernetesFiles.Read($"kubernetes-parts/{part}"),
-            document => document.GetType() == type
+        Assert.Contains(KubernetesFiles.Read($"kubernetes-parts/{part}"), document =>
+            document.GetType() == type
         );
 
     [Theory]
@@ -103,15 +100,12 @@ public sealed class KubernetesTests : IDisposable
         {
             Assert.True(pod.SecurityContext.RunAsNonRoot);
             Assert.Equal("RuntimeDefault", pod.SecurityContext.SeccompProfile.Type);
-            Assert.All(
-                pod.Containers.Select(container => container.SecurityContext),
-                context =>
-                {
-                    Assert.False(context.AllowPrivilegeEscalation);
-                    Assert.True(context.ReadOnlyRootFilesystem);
-                    Assert.Equal(["ALL"], context.Capabilities.Drop);
-                }
-            );
+            Assert.All(pod.Containers.Select(container => container.SecurityContext), context =>
+            {
+                Assert.False(context.AllowPrivilegeEscalation);
+                Assert.True(context.ReadOnlyRootFilesystem);
+                Assert.Equal(["ALL"], context.Capabilities.Drop);
+            });
         }
         Assert.Equal(
             folder == "kubernetes-tls",

@@ -34,10 +34,8 @@ internal sealed class TraceCollector : IAsyncDisposable
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel =>
-            kestrel.Listen(
-                System.Net.IPAddress.Loopback,
-                0,
-                listen => listen.Protocols = HttpProtocols.Http2
+            kestrel.Listen(System.Net.IPAddress.Loopback, 0, listen =>
+                listen.Protocols = HttpProtocols.Http2
             )
         );
         var app = builder.Build();

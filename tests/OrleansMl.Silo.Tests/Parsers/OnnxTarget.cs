@@ -154,10 +154,8 @@ internal sealed class OnnxTarget(IInferenceEngine engine, IScoreLayerReader scor
             ),
             4 => Enumerable
                 .Range(0, Math.Min(MaxNesting, Grammar.Count(random)))
-                .Aggregate(
-                    Array.Empty<byte>(),
-                    (inner, _) =>
-                        Node("If", ["t0"], ["z"], GraphAttribute("then_branch", Graph(inner)))
+                .Aggregate(Array.Empty<byte>(), (inner, _) =>
+                    Node("If", ["t0"], ["z"], GraphAttribute("then_branch", Graph(inner)))
                 ),
             5 =>
             [

@@ -203,10 +203,8 @@ public sealed class SiloTlsTests : IDisposable
     {
         using var socket = new TcpClient();
         await socket.ConnectAsync(IPAddress.Loopback, port, Token);
-        await using var stream = new SslStream(
-            socket.GetStream(),
-            false,
-            (_, silo, _, _) => silo is not null
+        await using var stream = new SslStream(socket.GetStream(), false, (_, silo, _, _) =>
+            silo is not null
         );
         try
         {

@@ -38,52 +38,42 @@ internal sealed class SampleTasks : IAsyncDisposable
             Child("features"),
             ("lineage", () => SubmitAsync(new WorkSpec { Kind = "lineage", Document = "{}" })),
             Open("validate", _ => "{ dataset: parcels, against: parcels }"),
-            Open(
-                "training-set",
-                n => $"{{ dataset: parcels, features: [ratings], output: joined-{n} }}"
+            Open("training-set", n =>
+                $"{{ dataset: parcels, features: [ratings], output: joined-{n} }}"
             ),
             ("erasure", EraseAsync),
             Open("label", _ => "{ labeling: rules }"),
             Open("label-analysis", _ => "{ labeling: rules }"),
             ("run", () => TrainAsync("model: late")),
-            ThroughParent(
-                "training-part",
-                () => TrainAsync("model: shared, workers: 2, combiner: { hidden: [32, 32] }")
+            ThroughParent("training-part", () =>
+                TrainAsync("model: shared, workers: 2, combiner: { hidden: [32, 32] }")
             ),
             ("scoring", ScoreAsync),
             Open("evaluate", _ => "{ model: late@1 }"),
             Open("promote", n => $"{{ model: late@1, alias: a{n % 8}, if: any }}"),
             Open("quantize", _ => "{ model: shared@1 }"),
-            (
-                "device-package",
-                () =>
-                    SubmitAsync(
-                        new WorkSpec
-                        {
-                            Kind = "device-package",
-                            Document = """{ "start": "late@1" }""",
-                            Needs = new() { Accelerator = "cpu" },
-                        }
-                    )
-            ),
+            ("device-package", () => SubmitAsync(
+                    new WorkSpec
+                    {
+                        Kind = "device-package",
+                        Document = """{ "start": "late@1" }""",
+                        Needs = new() { Accelerator = "cpu" },
+                    }
+                )),
             ("simulate", SimulateAsync),
             ThroughParent("simulate-slot", SimulateAsync),
             Open("report", Report),
             ThroughParent("report-analysis", Open("report", Report).Submit),
             Open("screen", n => $"{{ dataset: parcels, target: late, min_score: 0.5{n} }}"),
             Child("screen-rows"),
-            Open(
-                "search",
-                n =>
-                    $"{{ dataset: parcels, targets: [late], model: found-{n}, trials: 2, ensemble: 1, warm_start: false, seed: {n} }}"
+            Open("search", n =>
+                $"{{ dataset: parcels, targets: [late], model: found-{n}, trials: 2, ensemble: 1, warm_start: false, seed: {n} }}"
             ),
             Child("trial"),
             Open("script", _ => $"{{ {Script} }}"),
             Open("notebook", _ => $"{{ source: '{Notebook}', entry: one.ipynb }}"),
-            Open(
-                "code-search",
-                n =>
-                    $"{{ script: {{ {Script}, parameters: {{ x: {{ from: 0.1, to: 0.9 }} }} }}, metric: loss, direction: minimize, trials: 2, seed: {n} }}"
+            Open("code-search", n =>
+                $"{{ script: {{ {Script}, parameters: {{ x: {{ from: 0.1, to: 0.9 }} }} }}, metric: loss, direction: minimize, trials: 2, seed: {n} }}"
             ),
             ("flow", RunFlowAsync),
             ("backfill", BackfillAsync),
@@ -187,10 +177,8 @@ internal sealed class SampleTasks : IAsyncDisposable
         string kind,
         Func<int, string> document
     ) =>
-        (
-            kind,
-            async () =>
-                $"work/{IdOf(await SendAsync($"POST work/{kind}?again=true", document(++_number)))}"
+        (kind, async () =>
+            $"work/{IdOf(await SendAsync($"POST work/{kind}?again=true", document(++_number)))}"
         );
 
     /// <summary>Only silos submit these types, so the test repeats a task that the silo has submitted.</summary>

@@ -60,9 +60,8 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
         var store = Open();
         var info = await PutAsync(store, 1);
         _time.Advance(TimeSpan.FromDays(2));
-        var references = new InterruptedReferences(
-            Db.Get<IArtifactReferences>(),
-            () => PutAsync(store, 1)
+        var references = new InterruptedReferences(Db.Get<IArtifactReferences>(), () =>
+            PutAsync(store, 1)
         );
 
         var collected = await Collector(store, references).CollectAsync(false, Token);

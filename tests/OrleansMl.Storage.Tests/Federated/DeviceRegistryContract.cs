@@ -177,10 +177,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
         );
         Assert.Equal(16, await Registry.CountEligibleAsync(draw, Token));
         // A device that is excluded for several reasons is subtracted once.
-        var overlapping = draw with
-        {
-            Except = [1, 3_001, 3_003, 3_005, 3_005],
-        };
+        var overlapping = draw with { Except = [1, 3_001, 3_003, 3_005, 3_005] };
         Assert.Equal(16, await Registry.CountEligibleAsync(overlapping, Token));
         Assert.Equal(0, await Registry.CountEligibleAsync(draw with { LabelSets = [] }, Token));
     }

@@ -113,9 +113,8 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
                 .Select(device => (long)device),
             there.Select(update => update.Device)
         );
-        Assert.All(
-            answers,
-            answer => Assert.True(answer is LedgerResult.Added or LedgerResult.Closed)
+        Assert.All(answers, answer =>
+            Assert.True(answer is LedgerResult.Added or LedgerResult.Closed)
         );
     }
 
@@ -133,9 +132,8 @@ public abstract class UpdateLedgerContract(DatabaseProvider? provider, PostgresS
             Enumerable.Range(1, 450).Select(i => (long)(i * 7919 % 1_009)).Order(),
             read.Select(update => update.Device)
         );
-        Assert.All(
-            read,
-            update => Assert.Equal(Update(update.Device).Inline.ToArray(), update.Inline.ToArray())
+        Assert.All(read, update =>
+            Assert.Equal(Update(update.Device).Inline.ToArray(), update.Inline.ToArray())
         );
         Assert.All(bare, update => Assert.True(update.Inline.IsEmpty));
         Assert.Equal(read.Select(update => update.Content), bare.Select(update => update.Content));

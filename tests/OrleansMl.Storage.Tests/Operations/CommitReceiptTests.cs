@@ -107,8 +107,8 @@ public sealed class CommitReceiptTests(PostgresServer postgres)
         await using var bouncer = pooling is null
             ? null
             : await PgBouncer.StartAsync(Db.Options.Database.ConnectionString, pooling);
-        Db.Options.Database.ConnectionString =
-            bouncer?.ConnectionString ?? Db.Options.Database.ConnectionString;
+        Db.Options.Database.ConnectionString = bouncer?.ConnectionString
+            ?? Db.Options.Database.ConnectionString;
         Db.Options.Database.RetrySeconds = 0;
         await using var silo = Db.BuildSilo(1);
         var database = silo.GetRequiredService<Database>();

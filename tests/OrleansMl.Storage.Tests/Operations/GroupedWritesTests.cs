@@ -12,19 +12,13 @@ public sealed class GroupedWritesTests(PostgresServer postgres)
     private readonly Channel<Attempt> _attempts = Channel.CreateUnbounded<Attempt>();
 
     private GroupedWrites<int, char, char> Writes =>
-        field ??= new(
-            Get<Database>(),
-            _time,
-            "test",
-            maxSize: 100,
-            async (_, _, items, token) =>
-            {
-                var attempt = new Attempt(string.Concat(items), new(), token);
-                _attempts.Writer.TryWrite(attempt);
-                await attempt.End.Task.WaitAsync(token);
-                return [.. items];
-            }
-        )
+        field ??= new(Get<Database>(), _time, "test", maxSize: 100, async (_, _, items, token) =>
+        {
+            var attempt = new Attempt(string.Concat(items), new(), token);
+            _attempts.Writer.TryWrite(attempt);
+            await attempt.End.Task.WaitAsync(token);
+            return [.. items];
+        })
         {
             PauseClock = _time,
             MaxItems = 3,

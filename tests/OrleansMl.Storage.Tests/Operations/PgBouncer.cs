@@ -6,8 +6,8 @@ namespace OrleansMl.Storage.Tests.Operations;
 /// <summary>A real PgBouncer (Debian: pgbouncer) with default settings. Tests are skipped if it is not installed.</summary>
 internal sealed class PgBouncer : IAsyncDisposable
 {
-    private static readonly string Program =
-        Environment.GetEnvironmentVariable("OML_PGBOUNCER") ?? "/usr/sbin/pgbouncer";
+    private static readonly string Program = Environment.GetEnvironmentVariable("OML_PGBOUNCER")
+        ?? "/usr/sbin/pgbouncer";
 
     private readonly string _folder;
     private readonly Process _process;

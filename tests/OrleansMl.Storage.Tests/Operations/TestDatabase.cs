@@ -48,8 +48,8 @@ public sealed class TestDatabase : IAsyncDisposable
         options.Artifacts.Path = Path.Combine(folder, "artifacts");
         options.Artifacts.CachePath = Path.Combine(folder, "cache");
         options.Database.Provider = provider;
-        options.Database.ConnectionString =
-            connectionString ?? $"Data Source={Path.Combine(folder, "oml.db")}";
+        options.Database.ConnectionString = connectionString
+            ?? $"Data Source={Path.Combine(folder, "oml.db")}";
         var database = new TestDatabase(folder, options);
         if (migrate)
             await database

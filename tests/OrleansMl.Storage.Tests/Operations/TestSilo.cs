@@ -42,28 +42,24 @@ public sealed class TestSilo : IAsyncDisposable
                     (o, db) => (o.Invariant, o.DataSource) = (db.Invariant, db.DataSource)
                 )
             );
-            silo.AddAdoNetGrainStorage(
-                "ado-net",
-                o =>
-                    o.Configure<IOrleansDatabase, ContractsGrainStorageSerializer>(
-                        (o, db, serializer) =>
-                            (o.Invariant, o.DataSource, o.GrainStorageSerializer) = (
-                                db.Invariant,
-                                db.DataSource,
-                                serializer
-                            )
-                    )
-            );
-            silo.Services.AddKeyedSingleton<IGrainStorage>(
-                "oml",
-                (services, _) =>
-                    services
-                        .GetRequiredService<IOrleansDatabase>()
-                        .GroupWrites(
-                            services.GetRequiredKeyedService<IGrainStorage>("ado-net"),
-                            services.GetRequiredService<ContractsGrainStorageSerializer>(),
-                            "test"
+            silo.AddAdoNetGrainStorage("ado-net", o =>
+                o.Configure<IOrleansDatabase, ContractsGrainStorageSerializer>(
+                    (o, db, serializer) =>
+                        (o.Invariant, o.DataSource, o.GrainStorageSerializer) = (
+                            db.Invariant,
+                            db.DataSource,
+                            serializer
                         )
+                )
+            );
+            silo.Services.AddKeyedSingleton<IGrainStorage>("oml", (services, _) =>
+                services
+                    .GetRequiredService<IOrleansDatabase>()
+                    .GroupWrites(
+                        services.GetRequiredKeyedService<IGrainStorage>("ado-net"),
+                        services.GetRequiredService<ContractsGrainStorageSerializer>(),
+                        "test"
+                    )
             );
             silo.UseAdoNetReminderService(o =>
                 o.Configure<IOrleansDatabase>(

@@ -249,10 +249,8 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
             );
 
         return Trigger()
-            .Replace(
-                Comment().Replace(sql, ""),
-                trigger =>
-                    Statements(trigger.Groups["body"].Value).All(IsHarmless) ? "" : trigger.Value
+            .Replace(Comment().Replace(sql, ""), trigger =>
+                Statements(trigger.Groups["body"].Value).All(IsHarmless) ? "" : trigger.Value
             );
     }
 

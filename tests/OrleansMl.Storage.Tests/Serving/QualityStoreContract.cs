@@ -194,9 +194,8 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
             _evaluator.Add(
                 expected,
                 [
-                    .. rows.Zip(
-                        truths,
-                        (row, truth) => new JoinedRow(row, truth, null).Score(_evaluator)!.Value
+                    .. rows.Zip(truths, (row, truth) =>
+                        new JoinedRow(row, truth, null).Score(_evaluator)!.Value
                     ),
                 ]
             );
@@ -242,9 +241,8 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
             (corrected, predicted.Begin, arrived.Begin, step.Step)
         );
         Assert.Equal(4, OutcomeSums.CountPredictions(predicted.Tally));
-        Assert.All(
-            [predicted.Tally, arrived.Tally, step.Sums],
-            sums => Assert.Equal((2, 1), (sums.Rows, _evaluator.Compute(sums)["accuracy"]))
+        Assert.All([predicted.Tally, arrived.Tally, step.Sums], sums =>
+            Assert.Equal((2, 1), (sums.Rows, _evaluator.Compute(sums)["accuracy"]))
         );
         await Store.ForgetByPredictionAsync("churn", begin + 1, Token);
         Assert.Empty(await Store.ReadByPredictionAsync("churn", 0, Seconds, Token));

@@ -21,13 +21,11 @@ public sealed class FederatedRoundUpgradeTests
             $$"""{"spec": {{spec}}, "nextSpec": {{spec}}, "trashed": {"spec": {{spec}} } }"""
         );
 
-        Assert.All(
-            [job["spec"], job["nextSpec"], job["trashed"]!["spec"]],
-            each =>
-                Assert.Equal(
-                    epochs,
-                    each!["work"].Deserialize<LocalWork>(ContractsJson.Options)!.Epochs
-                )
+        Assert.All([job["spec"], job["nextSpec"], job["trashed"]!["spec"]], each =>
+            Assert.Equal(
+                epochs,
+                each!["work"].Deserialize<LocalWork>(ContractsJson.Options)!.Epochs
+            )
         );
     }
 
@@ -82,13 +80,11 @@ public sealed class FederatedRoundUpgradeTests
 
         var job = Upgrade(JsonSerializer.Serialize(stored, ContractsJson.Options));
 
-        Assert.All(
-            [job["comparison"], job["result"]!["comparison"]],
-            each =>
-                Assert.Equal(
-                    expected,
-                    each.Deserialize<RoundComparison>(ContractsJson.Options)?.Served.Champion
-                )
+        Assert.All([job["comparison"], job["result"]!["comparison"]], each =>
+            Assert.Equal(
+                expected,
+                each.Deserialize<RoundComparison>(ContractsJson.Options)?.Served.Champion
+            )
         );
     }
 

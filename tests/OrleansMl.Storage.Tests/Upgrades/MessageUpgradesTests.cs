@@ -12,7 +12,14 @@ public sealed class MessageUpgradesTests
     {
         const string Sent = """{"text":"{ triggers: [{ alert: m }], values: {} }"}""";
         var expected = Sent.Replace("values", "parameters", StringComparison.Ordinal);
-        var start = new WorkStart { Id = "a", Kind = "flow", Attempt = 1, Document = Sent, Checkpoint = "{}" };
+        var start = new WorkStart
+        {
+            Id = "a",
+            Kind = "flow",
+            Attempt = 1,
+            Document = Sent,
+            Checkpoint = "{}",
+        };
 
         Assert.Equal(expected, Upgrade(new WorkSpec { Kind = "flow", Document = Sent }).Document);
         Assert.Equal(start with { Document = expected }, Upgrade(start));
@@ -22,7 +29,14 @@ public sealed class MessageUpgradesTests
     public void A_run_keeps_the_text_that_its_checkpoints_were_trained_with()
     {
         const string Sent = "start_from: { model: m, thaw_after: 2 }";
-        var sent = new TrainingRunSpec { Config = Sent, Name = "r", Model = "m", Dataset = new("d", 1), Accelerator = "cpu" };
+        var sent = new TrainingRunSpec
+        {
+            Config = Sent,
+            Name = "r",
+            Model = "m",
+            Dataset = new("d", 1),
+            Accelerator = "cpu",
+        };
 
         var spec = Upgrade(Upgrade(sent));
 

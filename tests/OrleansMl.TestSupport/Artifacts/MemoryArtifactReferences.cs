@@ -94,17 +94,14 @@ public sealed class MemoryArtifactReferences(FaultPlan faults) : IArtifactRefere
     }
 
     private Task Apply(string name, Action<HashSet<ArtifactId>> change, string owner) =>
-        faults.ApplyAsync(
-            name,
-            () =>
+        faults.ApplyAsync(name, () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    if (!_owners.TryGetValue(owner, out var held))
-                        _owners[owner] = held = [];
-                    change(held);
-                }
-                return Task.CompletedTask;
+                if (!_owners.TryGetValue(owner, out var held))
+                    _owners[owner] = held = [];
+                change(held);
             }
-        );
+            return Task.CompletedTask;
+        });
 }

@@ -29,27 +29,21 @@ public static class PlantedLeaks
         return Columns(
             codes,
             ("noisy_copy", code => $"{code + (0.15 * Normal(random))}"),
-            (
-                "non_monotone",
-                code =>
-                    $"{(code + 1 + (0.5 * random.NextDouble())) * (random.Next(2) == 0 ? -1 : 1)}"
+            ("non_monotone", code =>
+                $"{(code + 1 + (0.5 * random.NextDouble())) * (random.Next(2) == 0 ? -1 : 1)}"
             ),
             ("recoded", code => $"group {(char)('Z' - code)}"),
-            (
-                "recoded_with_errors",
-                code => $"k{(random.NextDouble() < 0.005 ? random.Next(bySize.Count) : code)}"
+            ("recoded_with_errors", code =>
+                $"k{(random.NextDouble() < 0.005 ? random.Next(bySize.Count) : code)}"
             ),
-            (
-                "amount_of_one_class",
-                code => $"{(code == Marked && random.NextDouble() < 0.7 ? random.Next(1, 500) : 0)}"
+            ("amount_of_one_class", code =>
+                $"{(code == Marked && random.NextDouble() < 0.7 ? random.Next(1, 500) : 0)}"
             ),
             ("missing_for_one_class", code => code == Marked ? "" : $"{random.NextDouble()}"),
             ("date", code => Day((code * 100) + random.Next(90))),
             ("weekday", code => Day((7 * random.Next(50)) + (code % 7) + (code / 7 * 700))),
-            (
-                "text",
-                code =>
-                    $"ticket {random.Next()} was closed as outcome{code} by agent {random.Next(9)}"
+            ("text", code =>
+                $"ticket {random.Next()} was closed as outcome{code} by agent {random.Next(9)}"
             ),
             ("sorted_serial", Serial(codes))
         );

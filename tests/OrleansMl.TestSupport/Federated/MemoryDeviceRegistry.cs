@@ -34,18 +34,15 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     )
     {
         DeviceRow[] rows = [];
-        await faults.ApplyAsync(
-            $"registry adds {secretHashes.Count}",
-            () =>
+        await faults.ApplyAsync($"registry adds {secretHashes.Count}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    var set = LabelSetOf(labels);
-                    rows = [.. secretHashes.Select(hash => Register(hash, set))];
-                }
-                return Task.CompletedTask;
+                var set = LabelSetOf(labels);
+                rows = [.. secretHashes.Select(hash => Register(hash, set))];
             }
-        );
+            return Task.CompletedTask;
+        });
         return rows;
     }
 
@@ -113,31 +110,28 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     {
         var (job, round) = (reservation.Job, reservation.Round);
         long[] held = [];
-        await faults.ApplyAsync(
-            $"registry reserves {job}/{round}",
-            () =>
+        await faults.ApplyAsync($"registry reserves {job}/{round}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
+                foreach (var device in reservation.Devices)
                 {
-                    foreach (var device in reservation.Devices)
-                    {
-                        if (
-                            Find(device)?.PrivacyRho <= reservation.MaxSpentRho
-                            && _reserved.TryAdd((job, round, device), reservation.Rho)
-                        )
-                            AddRho(device, reservation.Rho);
-                    }
-                    held =
-                    [
-                        .. _reserved
-                            .Keys.Where(key => (key.Job, key.Round) == (job, round))
-                            .Select(key => key.Device)
-                            .Order(),
-                    ];
+                    if (
+                        Find(device)?.PrivacyRho <= reservation.MaxSpentRho
+                        && _reserved.TryAdd((job, round, device), reservation.Rho)
+                    )
+                        AddRho(device, reservation.Rho);
                 }
-                return Task.CompletedTask;
+                held =
+                [
+                    .. _reserved
+                        .Keys.Where(key => (key.Job, key.Round) == (job, round))
+                        .Select(key => key.Device)
+                        .Order(),
+                ];
             }
-        );
+            return Task.CompletedTask;
+        });
         return held;
     }
 
@@ -146,26 +140,22 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
         int lastRound,
         bool refund,
         CancellationToken cancellationToken
-    ) =>
-        faults.ApplyAsync(
-            $"registry ends reservations {job}/{lastRound}",
-            () =>
+    ) => faults.ApplyAsync($"registry ends reservations {job}/{lastRound}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
+                foreach (
+                    var key in _reserved
+                        .Keys.Where(key => key.Job == job && key.Round <= lastRound)
+                        .ToList()
+                )
                 {
-                    foreach (
-                        var key in _reserved
-                            .Keys.Where(key => key.Job == job && key.Round <= lastRound)
-                            .ToList()
-                    )
-                    {
-                        if (_reserved.Remove(key, out var rho) && refund)
-                            AddRho(key.Device, -rho);
-                    }
+                    if (_reserved.Remove(key, out var rho) && refund)
+                        AddRho(key.Device, -rho);
                 }
-                return Task.CompletedTask;
             }
-        );
+            return Task.CompletedTask;
+        });
 
     private void AddRho(long device, double rho) =>
         _devices[device] = _devices[device] with
@@ -182,22 +172,18 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     public Task ReportAsync(
         IReadOnlyList<DeviceReport> reports,
         CancellationToken cancellationToken
-    ) =>
-        faults.ApplyAsync(
-            $"registry reports {reports.Count}",
-            () =>
+    ) => faults.ApplyAsync($"registry reports {reports.Count}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
+                foreach (var report in reports)
                 {
-                    foreach (var report in reports)
-                    {
-                        if (Find(report.Device) is { Status: not DeviceStatus.Deleted } device)
-                            _devices[report.Device] = After(device, report);
-                    }
+                    if (Find(report.Device) is { Status: not DeviceStatus.Deleted } device)
+                        _devices[report.Device] = After(device, report);
                 }
-                return Task.CompletedTask;
             }
-        );
+            return Task.CompletedTask;
+        });
 
     /// <summary>Counts a round for devices, as the ledger does in one transaction with its own rows.</summary>
     public void Count(IEnumerable<long> devices, double privacyRho)
@@ -220,31 +206,27 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
         long number,
         DeviceStatus status,
         CancellationToken cancellationToken
-    ) =>
-        faults.ApplyAsync(
-            $"registry status of {number}",
-            () =>
+    ) => faults.ApplyAsync($"registry status of {number}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    if (
-                        !_devices.TryGetValue(number, out var device)
-                        || device is { Status: DeviceStatus.Deleted, KeptStatus: null }
-                    )
-                        throw new NotFoundException($"no device {number}");
-                    _devices[number] = device.KeptStatus is null
-                        ? device with
-                        {
-                            Status = status,
-                        }
-                        : device with
-                        {
-                            KeptStatus = status,
-                        };
-                }
-                return Task.CompletedTask;
+                if (
+                    !_devices.TryGetValue(number, out var device)
+                    || device is { Status: DeviceStatus.Deleted, KeptStatus: null }
+                )
+                    throw new NotFoundException($"no device {number}");
+                _devices[number] = device.KeptStatus is null
+                    ? device with
+                    {
+                        Status = status,
+                    }
+                    : device with
+                    {
+                        KeptStatus = status,
+                    };
             }
-        );
+            return Task.CompletedTask;
+        });
 
     public Task<IReadOnlyList<long>> ListBarredAsync(int limit, CancellationToken cancellationToken)
     {

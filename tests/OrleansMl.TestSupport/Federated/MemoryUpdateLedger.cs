@@ -43,18 +43,15 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
     }
 
     public Task OpenAsync(string job, int round, int leaves, CancellationToken cancellationToken) =>
-        faults.ApplyAsync(
-            $"ledger leaves {job}/{round}",
-            () =>
+        faults.ApplyAsync($"ledger leaves {job}/{round}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    for (var leaf = 0; leaf < leaves; leaf++)
-                        _leaves.TryAdd((job, round, leaf), new Leaf());
-                }
-                return Task.CompletedTask;
+                for (var leaf = 0; leaf < leaves; leaf++)
+                    _leaves.TryAdd((job, round, leaf), new Leaf());
             }
-        );
+            return Task.CompletedTask;
+        });
 
     public async Task<LedgerResult> AddAsync(
         UpdateEntry update,
@@ -86,18 +83,15 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
     {
         if (BeforeFence is { } before)
             await before(leaf);
-        await faults.ApplyAsync(
-            $"ledger fence {job}/{round}/{leaf}",
-            () =>
+        await faults.ApplyAsync($"ledger fence {job}/{round}/{leaf}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    _leaves.TryAdd((job, round, leaf), new Leaf());
-                    _leaves[(job, round, leaf)].Fenced = true;
-                }
-                return Task.CompletedTask;
+                _leaves.TryAdd((job, round, leaf), new Leaf());
+                _leaves[(job, round, leaf)].Fenced = true;
             }
-        );
+            return Task.CompletedTask;
+        });
     }
 
     public async IAsyncEnumerable<UpdateEntry> ReadAsync(
@@ -141,22 +135,18 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
         int round,
         LeafResult result,
         CancellationToken cancellationToken
-    ) =>
-        faults.ApplyAsync(
-            $"ledger result {job}/{round}/{result.Leaf}",
-            () =>
+    ) => faults.ApplyAsync($"ledger result {job}/{round}/{result.Leaf}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    if (!_leaves.TryGetValue((job, round, result.Leaf), out var leaf))
-                        throw new ConflictException($"{job}/{round}/{result.Leaf} is not there");
-                    if (!leaf.Fenced)
-                        throw new ConflictException($"{job}/{round}/{result.Leaf} is not fenced");
-                    leaf.Result ??= result;
-                }
-                return Task.CompletedTask;
+                if (!_leaves.TryGetValue((job, round, result.Leaf), out var leaf))
+                    throw new ConflictException($"{job}/{round}/{result.Leaf} is not there");
+                if (!leaf.Fenced)
+                    throw new ConflictException($"{job}/{round}/{result.Leaf} is not fenced");
+                leaf.Result ??= result;
             }
-        );
+            return Task.CompletedTask;
+        });
 
     public async Task<IReadOnlyList<LeafResult>> FindSealedAsync(
         string job,
@@ -183,49 +173,41 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
         int round,
         double privacyRho,
         CancellationToken cancellationToken
-    ) =>
-        faults.ApplyAsync(
-            $"ledger counts {job}/{round}",
-            () =>
+    ) => faults.ApplyAsync($"ledger counts {job}/{round}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    var leaves = _leaves
-                        .Where(row => (row.Key.Job, row.Key.Round) == (job, round))
-                        .Where(row => !row.Value.Emptied)
-                        .Select(row => row.Key.Leaf)
-                        .ToHashSet();
-                    Devices?.Count(
-                        _updates
-                            .Values.Where(update =>
-                                (update.Job, update.Round) == (job, round)
-                                && leaves.Contains(update.Leaf)
-                            )
-                            .Select(update => update.Device)
-                            .Distinct(),
-                        privacyRho
-                    );
-                    Forget(job, only => only == round, contentOnly: true);
-                }
-                return Task.CompletedTask;
+                var leaves = _leaves
+                    .Where(row => (row.Key.Job, row.Key.Round) == (job, round))
+                    .Where(row => !row.Value.Emptied)
+                    .Select(row => row.Key.Leaf)
+                    .ToHashSet();
+                Devices?.Count(
+                    _updates
+                        .Values.Where(update =>
+                            (update.Job, update.Round) == (job, round)
+                            && leaves.Contains(update.Leaf)
+                        )
+                        .Select(update => update.Device)
+                        .Distinct(),
+                    privacyRho
+                );
+                Forget(job, only => only == round, contentOnly: true);
             }
-        );
+            return Task.CompletedTask;
+        });
 
     public Task ForgetAsync(
         string job,
         int beforeRound,
         bool contentOnly,
         CancellationToken cancellationToken
-    ) =>
-        faults.ApplyAsync(
-            $"ledger forgets {job} before {beforeRound}",
-            () =>
-            {
-                lock (_gate)
-                    Forget(job, round => round < beforeRound, contentOnly);
-                return Task.CompletedTask;
-            }
-        );
+    ) => faults.ApplyAsync($"ledger forgets {job} before {beforeRound}", () =>
+        {
+            lock (_gate)
+                Forget(job, round => round < beforeRound, contentOnly);
+            return Task.CompletedTask;
+        });
 
     private void Forget(string job, Func<int, bool> rounds, bool contentOnly)
     {

@@ -81,14 +81,11 @@ public sealed class MemoryCatalog(FaultPlan faults) : ICatalog
     }
 
     private Task WriteAsync(string kind, string key, Action write) =>
-        faults.ApplyAsync(
-            $"catalog {kind}/{key}",
-            async () =>
-            {
-                await WaitAsync();
-                write();
-            }
-        );
+        faults.ApplyAsync($"catalog {kind}/{key}", async () =>
+        {
+            await WaitAsync();
+            write();
+        });
 
     private Task WaitAsync() => Patience?.Invoke() ?? Task.CompletedTask;
 }

@@ -18,20 +18,17 @@ public sealed class MemoryFeedbackStore(FaultPlan faults) : IFeedbackStore
     )
     {
         var added = 0;
-        await faults.ApplyAsync(
-            $"feedback {model}",
-            () =>
-            {
-                lock (_gate)
-                    foreach (var outcome in outcomes)
-                        if (_ids.TryAdd((model, outcome.Id), outcome.PredictedAt))
-                        {
-                            _counted.Add((model, outcome));
-                            added++;
-                        }
-                return Task.CompletedTask;
-            }
-        );
+        await faults.ApplyAsync($"feedback {model}", () =>
+        {
+            lock (_gate)
+                foreach (var outcome in outcomes)
+                    if (_ids.TryAdd((model, outcome.Id), outcome.PredictedAt))
+                    {
+                        _counted.Add((model, outcome));
+                        added++;
+                    }
+            return Task.CompletedTask;
+        });
         return added;
     }
 

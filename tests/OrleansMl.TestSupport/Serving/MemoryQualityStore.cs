@@ -35,25 +35,22 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
 
         var model = context.Model;
         var joined = 0;
-        await ApplyAsync(
-            model,
-            () =>
+        await ApplyAsync(model, () =>
+        {
+            List<Pair> early = [];
+            foreach (var prediction in predictions)
             {
-                List<Pair> early = [];
-                foreach (var prediction in predictions)
-                {
-                    var key = (model, prediction.Id, prediction.Row);
-                    var (known, outcome) = _rows.GetValueOrDefault(key, Nothing);
-                    if (known is not null)
-                        continue;
-                    _rows[key] = new Pair(prediction, outcome);
-                    Apply(model, QualityChange.OfPredictions([prediction], context.Window.Seconds));
-                    if (outcome is not null)
-                        early.Add(_rows[key]);
-                }
-                joined = early.Count(pair => Count(context, pair.Prediction!, pair.Outcome!));
+                var key = (model, prediction.Id, prediction.Row);
+                var (known, outcome) = _rows.GetValueOrDefault(key, Nothing);
+                if (known is not null)
+                    continue;
+                _rows[key] = new Pair(prediction, outcome);
+                Apply(model, QualityChange.OfPredictions([prediction], context.Window.Seconds));
+                if (outcome is not null)
+                    early.Add(_rows[key]);
             }
-        );
+            joined = early.Count(pair => Count(context, pair.Prediction!, pair.Outcome!));
+        });
         return joined;
     }
 
@@ -64,9 +61,8 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
     )
     {
         JoinStatus[] statuses = [];
-        await ApplyAsync(
-            context.Model,
-            () => statuses = [.. outcomes.Select(outcome => Join(context, outcome))]
+        await ApplyAsync(context.Model, () =>
+            statuses = [.. outcomes.Select(outcome => Join(context, outcome))]
         );
         return statuses;
     }
@@ -78,13 +74,11 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
     )
     {
         var corrected = 0;
-        await ApplyAsync(
-            context.Model,
-            () =>
-                corrected = outcomes
-                    .Reverse()
-                    .DistinctBy(each => (each.Id, each.Row))
-                    .Count(outcome => Correct(context, outcome))
+        await ApplyAsync(context.Model, () =>
+            corrected = outcomes
+                .Reverse()
+                .DistinctBy(each => (each.Id, each.Row))
+                .Count(outcome => Correct(context, outcome))
         );
         return corrected;
     }
@@ -166,15 +160,12 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
     }
 
     private Task ApplyAsync(string model, Action change) =>
-        faults.ApplyAsync(
-            $"quality {model}",
-            () =>
-            {
-                lock (_gate)
-                    change();
-                return Task.CompletedTask;
-            }
-        );
+        faults.ApplyAsync($"quality {model}", () =>
+        {
+            lock (_gate)
+                change();
+            return Task.CompletedTask;
+        });
 
     private JoinStatus Join(JoinContext context, GroundTruthOutcome outcome)
     {

@@ -29,28 +29,24 @@ public sealed class MemoryMetricsStore(FaultPlan faults) : ITrainingMetricsStore
         int attempt,
         long resumeStep,
         CancellationToken cancellationToken
-    ) =>
-        faults.ApplyAsync(
-            $"fence {run}",
-            () =>
+    ) => faults.ApplyAsync($"fence {run}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
+                if (_fences.GetValueOrDefault(run) < attempt)
                 {
-                    if (_fences.GetValueOrDefault(run) < attempt)
-                    {
-                        _fences[run] = attempt;
-                        foreach (
-                            var key in _points
-                                .Keys.Where(key => key.Run == run.Value && key.Step > resumeStep)
-                                .ToList()
-                        )
-                            _points.Remove(key);
-                    }
-                    Check(run, attempt);
+                    _fences[run] = attempt;
+                    foreach (
+                        var key in _points
+                            .Keys.Where(key => key.Run == run.Value && key.Step > resumeStep)
+                            .ToList()
+                    )
+                        _points.Remove(key);
                 }
-                return Task.CompletedTask;
+                Check(run, attempt);
             }
-        );
+            return Task.CompletedTask;
+        });
 
     public Task AppendAsync(
         TrainingRunId run,
@@ -61,18 +57,15 @@ public sealed class MemoryMetricsStore(FaultPlan faults) : ITrainingMetricsStore
     {
         if (points.Count > 1_000)
             throw new InvalidInputException($"{points.Count} points are too many at once.");
-        return faults.ApplyAsync(
-            $"points {run}",
-            () =>
+        return faults.ApplyAsync($"points {run}", () =>
+        {
+            lock (_gate)
             {
-                lock (_gate)
-                {
-                    Check(run, attempt);
-                    Add(run.Value, points);
-                }
-                return Task.CompletedTask;
+                Check(run, attempt);
+                Add(run.Value, points);
             }
-        );
+            return Task.CompletedTask;
+        });
     }
 
     public Task<IReadOnlyList<MetricPoint>> ReadAsync(

@@ -31,9 +31,8 @@ internal sealed class ClusterSimulation(CliSession session)
             $"watch it with 'oml task watch {task.Id}' or stop it with 'oml task cancel {task.Id}'";
         if (detach)
         {
-            session.Result(
-                task,
-                () => session.Line($"task {task.Id} simulates the devices of job {name}; {hint}")
+            session.Result(task, () =>
+                session.Line($"task {task.Id} simulates the devices of job {name}; {hint}")
             );
             return ExitCodes.Done;
         }
@@ -82,9 +81,8 @@ internal sealed class ClusterSimulation(CliSession session)
 
         var code = await rounds;
         var result = ResultOf(task)!;
-        session.Result(
-            result.Statistics,
-            () => SimulationText.Show(session, result with { Notes = [], Version = null })
+        session.Result(result.Statistics, () =>
+            SimulationText.Show(session, result with { Notes = [], Version = null })
         );
         return code;
     }

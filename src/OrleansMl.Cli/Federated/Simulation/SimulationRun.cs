@@ -80,9 +80,8 @@ internal sealed class SimulationRun(
             );
 
         var code = await TrainAsync(population, job);
-        session.Result(
-            population.Statistics,
-            () => SimulationText.Show(session, population.Statistics)
+        session.Result(population.Statistics, () =>
+            SimulationText.Show(session, population.Statistics)
         );
         return code;
     }

@@ -27,14 +27,11 @@ internal static class QueueOutput
         // The byte order mark makes Excel read the file as UTF-8.
         OutputFile.RequireFolder(path);
         await File.WriteAllTextAsync(path, ToCsv(queue, isReview), Encoding.UTF8, session.Stopping);
-        session.Result(
-            queue,
-            () =>
-            {
-                session.Line($"{path}: {Plurals.Count(queue.Rows.Count, "row")}");
-                ManualLabelText.Notes(session, queue.Notes);
-            }
-        );
+        session.Result(queue, () =>
+        {
+            session.Line($"{path}: {Plurals.Count(queue.Rows.Count, "row")}");
+            ManualLabelText.Notes(session, queue.Notes);
+        });
     }
 
     private static void Print(CliSession session, LabelQueue queue, bool isReview)

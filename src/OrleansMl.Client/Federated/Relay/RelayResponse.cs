@@ -43,17 +43,11 @@ public sealed class RelayResponse
         byte[] content,
         HttpStatusCode status = HttpStatusCode.OK,
         string type = BinaryType
-    ) =>
-        new(
-            status,
-            type,
-            content.Length,
-            async (body, token) =>
-            {
-                if (content.Length > 0)
-                    await body.WriteAsync(content, token);
-            }
-        );
+    ) => new(status, type, content.Length, async (body, token) =>
+        {
+            if (content.Length > 0)
+                await body.WriteAsync(content, token);
+        });
 
     internal static RelayResponse Json<T>(T value, HttpStatusCode status = HttpStatusCode.OK) =>
         Bytes(

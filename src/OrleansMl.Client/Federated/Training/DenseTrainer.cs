@@ -18,8 +18,7 @@ internal sealed class DenseTrainer
     {
         _task = task;
         _examples = examples;
-        _network =
-            task.Plan.Model.Network
+        _network = task.Plan.Model.Network
             ?? throw new NotSupportedException(
                 $"The model of job '{task.Job}' has layers other than dense ones. This trainer supports only dense layers. Supply your own training delegate."
             );

@@ -25,8 +25,8 @@ internal sealed class GrpcInferenceTransport : IInferenceTransport
     public GrpcInferenceTransport(OrleansMlClientOptions options)
     {
         _options = options;
-        _handler =
-            options.MessageHandler ?? options.NewHandler(System.Net.DecompressionMethods.None);
+        _handler = options.MessageHandler
+            ?? options.NewHandler(System.Net.DecompressionMethods.None);
         Http = new HttpMessageInvoker(_handler, disposeHandler: options.MessageHandler is null);
     }
 

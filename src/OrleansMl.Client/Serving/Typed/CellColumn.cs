@@ -52,21 +52,15 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
             Shape = rows.Length == 1 ? _oneRow : (long[])[rows.Length, .. _oneRow.AsSpan(1)],
             Data = _input.Datatype switch
             {
-                "FP32" => Fill(
-                    rows,
-                    notes,
-                    float.NaN,
-                    static value => value as float? ?? (float)Cells.ToNumber(value)
+                "FP32" => Fill(rows, notes, float.NaN, static value =>
+                    value as float? ?? (float)Cells.ToNumber(value)
                 ),
                 "FP64" => Fill(rows, notes, double.NaN, Cells.ToNumber),
                 "BOOL" => Fill(rows, notes, false, static value => (bool)value),
                 "BYTES" => FillTexts(rows, notes),
                 "INT64" => Fill(rows, notes, long.MinValue, ToInteger),
-                "UINT64" => Fill(
-                    rows,
-                    notes,
-                    0UL,
-                    static value => Convert.ToUInt64(value, CultureInfo.InvariantCulture)
+                "UINT64" => Fill(rows, notes, 0UL, static value =>
+                    Convert.ToUInt64(value, CultureInfo.InvariantCulture)
                 ),
                 _ => NumberTensor.Convert<double>(
                     MemoryMarshal.Cast<byte, double>(Fill(rows, notes, double.NaN, Cells.ToNumber)),

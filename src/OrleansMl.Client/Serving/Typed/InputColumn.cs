@@ -31,8 +31,7 @@ internal sealed class InputColumn<TRow, TValue>(
         long[]? row = null;
         for (var i = 0; i < rows.Length; i++)
         {
-            var value =
-                get(rows[i])
+            var value = get(rows[i])
                 ?? throw new InvalidInputException(Invariant($"{_place} of row {i} is null."));
             var mine = RowShape.Of(
                 tensor,

@@ -191,8 +191,8 @@ internal sealed class InputMapping<TRow>
         // An export of ML.NET names its inputs by [ColumnName], even if another property has that name.
         if (input.Kind is null)
             member ??= others.Find(other => other.Alias == input.Name);
-        member ??=
-            RowType.Find(others, input.Column ?? input.Name) ?? RowType.Find(others, input.Name);
+        member ??= RowType.Find(others, input.Column ?? input.Name)
+            ?? RowType.Find(others, input.Name);
         if (
             input.Columns is { } columns
             && member?.Kind is null

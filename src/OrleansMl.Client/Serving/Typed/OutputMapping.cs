@@ -42,8 +42,7 @@ internal sealed class OutputMapping<TRow>
         for (var i = 0; i < columns.Length; i++)
         {
             var (property, name) = _outputs[i];
-            var tensor =
-                response.Outputs.FirstOrDefault(o => o.Name == name)
+            var tensor = response.Outputs.FirstOrDefault(o => o.Name == name)
                 ?? throw new InvalidOperationException(
                     Invariant(
                         $"The model '{response.Model}@{response.Version}' returned no output '{name}' for the property {property.Place}."

@@ -66,8 +66,7 @@ internal sealed record TypedProperty(
     /// <exception cref="InvalidInputException">The member's type cannot be mapped.</exception>
     public static TypedProperty Of(MemberInfo member, string? tensor)
     {
-        var (datatype, value) =
-            TensorTypes.Of(TypeOf(member))
+        var (datatype, value) = TensorTypes.Of(TypeOf(member))
             ?? throw new InvalidInputException(
                 $"{member.DeclaringType!.Name}.{member.Name} is {TypeOf(member).Name}, which can't be mapped to a tensor. Supported types are bool, numeric types, string, arrays of these types, Memory<T> and ReadOnlyMemory<T>. Numeric arrays may be multidimensional. To exclude the property, use [Tensor(Ignore = true)]."
             );
@@ -100,8 +99,7 @@ internal sealed record TypedProperty(
     )
     {
         var name = Invariant($"'{model.Model}@{model.Version}'");
-        var tensor =
-            Find(tensors)
+        var tensor = Find(tensors)
             ?? throw new InvalidInputException(
                 $"The model {name} has no {kind} '{Tensor ?? Property.Name}'. The model {verb} these tensors: {ModelText.Of(tensors)}. Map the property {Place} to another tensor with [Tensor(\"…\")], or exclude the property with [Tensor(Ignore = true)]."
             );

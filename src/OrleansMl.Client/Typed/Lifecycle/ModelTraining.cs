@@ -102,8 +102,7 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
                 continue;
             }
 
-            var dataset =
-                earlier?.Spec.Dataset
+            var dataset = earlier?.Spec.Dataset
                 ?? await ImportAsync(
                     spool,
                     Fingerprints.Of(spool.Hash, options, Format(replaced)),

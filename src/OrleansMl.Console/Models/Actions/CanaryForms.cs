@@ -45,8 +45,8 @@ internal static class CanaryForms
             context,
             new("GET", "models/{model}/traffic", model.Name)
         );
-        var canary =
-            traffic.Canary ?? throw new NotFoundException($"Model '{model.Name}' has no canary.");
+        var canary = traffic.Canary
+            ?? throw new NotFoundException($"Model '{model.Name}' has no canary.");
         return new($"End the canary of {model.Name}", "Apply", ModelActionPages.PageOf(model))
         {
             Description =
@@ -165,16 +165,13 @@ internal static class CanaryForms
         var command = new ShellCommand("oml model traffic")
             .Add(input["decision"], model)
             .Option("--reason", request.Reason);
-        return new(
-            command,
-            async () =>
-            {
-                await ApiCalls.SendAsync<TrafficSnapshot>(
-                    context,
-                    new("POST", "models/{model}/traffic/canary", model) { Json = request }
-                );
-                input.Redirect($"models/{model}");
-            }
-        );
+        return new(command, async () =>
+        {
+            await ApiCalls.SendAsync<TrafficSnapshot>(
+                context,
+                new("POST", "models/{model}/traffic/canary", model) { Json = request }
+            );
+            input.Redirect($"models/{model}");
+        });
     }
 }

@@ -82,9 +82,9 @@ internal static class ImportModelForm
         )
             command.Option($"--{field.Name}", input.Text(field.Name));
 
-        var source =
-            Array.Find(files, file => file.EndsWith(".onnx", StringComparison.OrdinalIgnoreCase))
-            ?? folder.Concat(files).First();
+        var source = Array.Find(files, file =>
+            file.EndsWith(".onnx", StringComparison.OrdinalIgnoreCase)
+        ) ?? folder.Concat(files).First();
         return new(command, () => ImportAsync(context, input, model, source));
     }
 

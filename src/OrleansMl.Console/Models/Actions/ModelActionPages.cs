@@ -27,10 +27,8 @@ internal static class ModelActionPages
             AccessRequirement access,
             Func<HttpContext, ModelSnapshot, Task<ActionForm>> describe
         ) =>
-            pages.MapAction(
-                $"/models/{{model}}/{name}",
-                access,
-                async context => await describe(context, await FindModelAsync(context))
+            pages.MapAction($"/models/{{model}}/{name}", access, async context =>
+                await describe(context, await FindModelAsync(context))
             );
     }
 

@@ -70,16 +70,13 @@ internal static class PublishForm
             .Add(isPublished ? Publish : Unpublish, $"{model}@{alias}")
             .Option("--canary", request?.Canary)
             .Option("--fraction", request?.Fraction);
-        return new(
-            command,
-            async () =>
-            {
-                await ApiCalls.SendAsync<DevicePublication>(
-                    context,
-                    new(isPublished ? "PUT" : "DELETE", Route, model, alias) { Json = request }
-                );
-                input.Redirect($"models/{model}");
-            }
-        );
+        return new(command, async () =>
+        {
+            await ApiCalls.SendAsync<DevicePublication>(
+                context,
+                new(isPublished ? "PUT" : "DELETE", Route, model, alias) { Json = request }
+            );
+            input.Redirect($"models/{model}");
+        });
     }
 }

@@ -183,15 +183,11 @@ internal static class RetrainingForms
         ActionInput input,
         ShellCommand command,
         ApiRequest request
-    ) =>
-        new(
-            command,
-            async () =>
-            {
-                var status = await ApiCalls.SendAsync<RetrainingStatus>(context, request);
-                input.Redirect($"models/{status.Model}");
-            }
-        );
+    ) => new(command, async () =>
+        {
+            var status = await ApiCalls.SendAsync<RetrainingStatus>(context, request);
+            input.Redirect($"models/{status.Model}");
+        });
 
     private static ShellCommand Retrain(string model) =>
         new ShellCommand("oml model retrain").Add(model);

@@ -82,9 +82,8 @@ internal static class ExampleValues
         };
         return Enumerable
             .Reverse(shape)
-            .Aggregate(
-                element,
-                (inner, size) => $"[{string.Join(", ", Enumerable.Repeat(inner, (int)size))}]"
+            .Aggregate(element, (inner, size) =>
+                $"[{string.Join(", ", Enumerable.Repeat(inner, (int)size))}]"
             );
     }
 }

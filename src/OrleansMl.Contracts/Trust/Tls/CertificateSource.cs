@@ -117,8 +117,7 @@ public sealed class CertificateSource
         if (X509Certificate2.GetCertContentType(bytes) == X509ContentType.Pfx)
         {
             all = X509CertificateLoader.LoadPkcs12Collection(bytes, _password);
-            leaf =
-                all.FirstOrDefault(one => one.HasPrivateKey)
+            leaf = all.FirstOrDefault(one => one.HasPrivateKey)
                 ?? throw new CryptographicException("the PFX file contains no private key.");
             all.Remove(leaf);
         }

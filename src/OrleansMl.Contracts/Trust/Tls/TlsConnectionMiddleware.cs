@@ -65,8 +65,7 @@ public sealed partial class TlsConnectionMiddleware(
                             or ConnectionAbortedException
                 )
             {
-                var reason =
-                    rejection
+                var reason = rejection
                     ?? (
                         error is OperationCanceledException
                             ? Invariant(

@@ -34,9 +34,9 @@ internal sealed class CodeSearchPlan(CodeSearchDocument document)
             IsPruned = trial.Phase is not (CodeTrialPhase.Completed or CodeTrialPhase.Running),
             Metrics = new Dictionary<string, double>
             {
-                [MetricNames.Loss] =
-                    (document.Direction is SearchDirection.Maximize ? -trial.Score : trial.Score)
-                    ?? double.PositiveInfinity,
+                [MetricNames.Loss] = (
+                    document.Direction is SearchDirection.Maximize ? -trial.Score : trial.Score
+                ) ?? double.PositiveInfinity,
             },
         };
 }

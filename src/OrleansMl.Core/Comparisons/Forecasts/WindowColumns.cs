@@ -75,9 +75,8 @@ internal sealed class WindowColumns
     public void Add(DatasetBatch batch)
     {
         var columns = _schema
-            .Zip(
-                batch.Columns,
-                (column, cells) => (column.Name, From: cells, To: ByName[column.Name])
+            .Zip(batch.Columns, (column, cells) =>
+                (column.Name, From: cells, To: ByName[column.Name])
             )
             .ToList();
         var targets = columns.Find(column => column.Name == _names[^1]).From;

@@ -93,14 +93,12 @@ internal sealed class WindowSelection(IReadOnlyList<ForecastSide> sides)
     }
 
     private SharedWindows OfBacktest(ForecastSide side) =>
-        Keep(
-            SharedWindows.Backtest,
-            series =>
-                side.FitOf(series.Key) is { Windows: > 0 } fit
-                    ? After(series, fit.BacktestStart)
-                        .TakeWhile(row => row.Index <= fit.End)
-                        .Where(row => row.Origin >= FirstOriginOf(series))
-                    : []
+        Keep(SharedWindows.Backtest, series =>
+            side.FitOf(series.Key) is { Windows: > 0 } fit
+                ? After(series, fit.BacktestStart)
+                    .TakeWhile(row => row.Index <= fit.End)
+                    .Where(row => row.Origin >= FirstOriginOf(series))
+                : []
         );
 
     private IEnumerable<ForecastRow> OfSplit(TimeSeries series, string split)

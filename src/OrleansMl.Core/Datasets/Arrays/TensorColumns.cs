@@ -29,9 +29,8 @@ public static class TensorColumns
 
     /// <summary>Returns the largest length of each dimension in some splits of a column.</summary>
     public static IReadOnlyList<int> LargestShape(IEnumerable<ColumnStatistics> splits) =>
-        splits.Aggregate(
-            (IReadOnlyList<int>?)null,
-            (shape, split) => TensorExtents.Merge(shape, split.MaximumShape, Math.Max)
+        splits.Aggregate((IReadOnlyList<int>?)null, (shape, split) =>
+            TensorExtents.Merge(shape, split.MaximumShape, Math.Max)
         ) ?? [0];
 
     /// <summary>

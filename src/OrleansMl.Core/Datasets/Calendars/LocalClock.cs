@@ -33,8 +33,7 @@ public sealed record LocalClock(string Name)
     ];
 
     private TimeZoneInfo Zone =>
-        field ??=
-            FindZone(Name)
+        field ??= FindZone(Name)
             ?? throw new InvalidInputException(
                 $"This machine does not know the time zone '{Name}'. Install its time zone database (tzdata)."
             );

@@ -125,8 +125,8 @@ public sealed record TimeNotation(string Pattern)
     private long? TimeOf(Dictionary<char, string> fields)
     {
         var firstYear = FirstYear ?? UsualFirstYear;
-        var year =
-            Get('Y') ?? firstYear + ((Get('y')!.Value + Century - (firstYear % Century)) % Century);
+        var year = Get('Y')
+            ?? firstYear + ((Get('y')!.Value + Century - (firstYear % Century)) % Century);
         if (year is < MinYear or > MaxYear || Get('h') > 24 || Get('m') > 59 || Get('s') > 59)
             return null;
         if ((Get('W') ?? Get('P')) is { } number)
@@ -156,24 +156,20 @@ public sealed record TimeNotation(string Pattern)
             number = (int)((time - FirstPeriodOf(year)) / Resolution.Length) + 1;
         }
 
-        return Fields.Write(
-            Months?[date.Month - 1],
-            letter =>
-                letter switch
-                {
-                    'Y' => year,
-                    'y' => year % Century,
-                    'H' => (date.Month + 5) / 6,
-                    'Q' => (date.Month + 2) / 3,
-                    'M' => date.Month,
-                    'J' => date.DayOfYear,
-                    'D' => date.Day,
-                    'h' => date.Hour,
-                    'm' => date.Minute,
-                    's' => date.Second,
-                    _ => number,
-                }
-        );
+        return Fields.Write(Months?[date.Month - 1], letter => letter switch
+            {
+                'Y' => year,
+                'y' => year % Century,
+                'H' => (date.Month + 5) / 6,
+                'Q' => (date.Month + 2) / 3,
+                'M' => date.Month,
+                'J' => date.DayOfYear,
+                'D' => date.Day,
+                'h' => date.Hour,
+                'm' => date.Minute,
+                's' => date.Second,
+                _ => number,
+            });
     }
 
     /// <summary>Returns the start of a year's first week or numbered period.</summary>

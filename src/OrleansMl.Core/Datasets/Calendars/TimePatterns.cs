@@ -88,13 +88,11 @@ internal static partial class TimePatterns
     {
         var marked = Array.FindAll(Markers, marker => marker.Words.Intersect(words).Any());
         if (marked.Length == 0)
-            marked = Array.FindAll(
-                Markers,
-                marker =>
-                    marker.Words.Any(word =>
-                        word is { Length: > 2 } and not "period"
-                        && name.Contains(word, StringComparison.OrdinalIgnoreCase)
-                    )
+            marked = Array.FindAll(Markers, marker =>
+                marker.Words.Any(word =>
+                    word is { Length: > 2 } and not "period"
+                    && name.Contains(word, StringComparison.OrdinalIgnoreCase)
+                )
             );
         return [.. (marked.Length > 0 ? marked : Markers).Select(marker => marker.Field)];
     }

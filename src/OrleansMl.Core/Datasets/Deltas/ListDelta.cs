@@ -29,11 +29,8 @@ internal sealed record ListDelta<T>(int[] Steps, T[] Added)
         IReadOnlyList<T> after,
         IComparer<T> order
     ) =>
-        Between(
-            before,
-            after,
-            EqualityComparer<T>.Default,
-            item => Array.BinarySearch(before, item, order)
+        Between(before, after, EqualityComparer<T>.Default, item =>
+            Array.BinarySearch(before, item, order)
         );
 
     public T[] Apply(IReadOnlyList<T> before)

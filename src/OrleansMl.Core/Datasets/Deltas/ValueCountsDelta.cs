@@ -29,9 +29,8 @@ internal sealed record ValueCountsDelta(int[] Steps, ListDelta<string> Values, l
     public ValueCount[] Apply(IReadOnlyList<ValueCount> before)
     {
         var values = Values.Apply(FindSkipped(Steps, before));
-        var changed = values.Zip(
-            Counts,
-            (value, count) => new ValueCount { Value = value, Count = count }
+        var changed = values.Zip(Counts, (value, count) =>
+            new ValueCount { Value = value, Count = count }
         );
         return new ListDelta<ValueCount>(Steps, [.. changed]).Apply(before);
     }

@@ -78,9 +78,8 @@ public static class BatchRows
     {
         ArgumentNullException.ThrowIfNull(batch);
         int[] rows = [.. Enumerable.Range(0, batch.Rows).Where(keeps)];
-        var columns = batch.Columns.Zip(
-            schema,
-            (values, column) => Copy(values, rows, column.Shape.Aggregate(1, (a, b) => a * b))
+        var columns = batch.Columns.Zip(schema, (values, column) =>
+            Copy(values, rows, column.Shape.Aggregate(1, (a, b) => a * b))
         );
         return new DatasetBatch(rows.Length, Copy(batch.Splits, rows)!, [.. columns])
         {

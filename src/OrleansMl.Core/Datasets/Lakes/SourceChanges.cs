@@ -22,8 +22,8 @@ public sealed record SourceChanges
     public string? SourceOf(RowRun run)
     {
         ArgumentNullException.ThrowIfNull(run);
-        var source =
-            run.Source ?? (UnrecordedVersions.Contains(run.GetImportVersion()) ? Unrecorded : null);
+        var source = run.Source
+            ?? (UnrecordedVersions.Contains(run.GetImportVersion()) ? Unrecorded : null);
         return source is null ? null : Renamed.GetValueOrDefault(source, source);
     }
 

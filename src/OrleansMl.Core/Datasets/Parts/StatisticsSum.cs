@@ -22,9 +22,8 @@ public sealed class StatisticsSum(StatisticsLimits limits)
     }
 
     public IReadOnlyList<SplitStatistics> ToStatistics() =>
-        _sums.Aggregate(
-            (IReadOnlyList<SplitStatistics>)[],
-            (later, earlier) => DatasetStatistics.Combine(earlier.Statistics, later, limits)
+        _sums.Aggregate((IReadOnlyList<SplitStatistics>)[], (later, earlier) =>
+            DatasetStatistics.Combine(earlier.Statistics, later, limits)
         );
 
     /// <summary>Marks the columns in which a value is missing as nullable, and no others.</summary>

@@ -56,8 +56,7 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
     // 'plane' is the stride between a pixel's channels; 1 means interleaved.
     private static PlayerMap Image(int height, int width, int plane, int channels, int? requested)
     {
-        var patch =
-            requested
+        var patch = requested
             ?? Math.Max(1, (Math.Max(height, width) + PatchesPerSide - 1) / PatchesPerSide);
         var across = (width + patch - 1) / patch;
         var players = new int[height * width * channels];

@@ -43,8 +43,7 @@ public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, H
         // With two classes, the trees produce one score: the second class against the first.
         var isOfTwo = head.Type is FeatureType.Category && score.Length == 1;
         var width = isOfTwo ? 2 : score.Length;
-        var element =
-            target
+        var element = target
             ?? (
                 isOfTwo
                     ? score[0] > 0

@@ -231,8 +231,7 @@ public sealed record FederatedDocument : IUsesResources
                     Every = evaluation.Every,
                     DevicesEvery = evaluation.DevicesEvery,
                     OnDevices = evaluation.Source == EvaluationContent.Devices,
-                    MaxExamples =
-                        evaluation.MaxExamples
+                    MaxExamples = evaluation.MaxExamples
                         ?? MeasurementPlans.DefaultMaxExamples(content.Privacy),
                     TargetMin = evaluation.TargetMin,
                     TargetMax = evaluation.TargetMax,

@@ -160,8 +160,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
     // Fills the trailing bytes with the HMAC of the preceding ones.
     private string Seal(Span<byte> bytes)
     {
-        var key =
-            keys.Active
+        var key = keys.Active
             ?? throw new UnavailableException(
                 "This silo has not loaded the cluster's keys yet; retry, or use another silo."
             );

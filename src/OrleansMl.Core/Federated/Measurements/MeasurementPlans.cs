@@ -97,8 +97,7 @@ public static class MeasurementPlans
         // Noise swamps narrow bins, and grows with the loss that one example can have.
         return new DeviceScoring
         {
-            Output =
-                ModelOutputs.FindProbabilities(signature)?.Name
+            Output = ModelOutputs.FindProbabilities(signature)?.Name
                 ?? throw Unsupported("it returns no probabilities"),
             Classes = classes,
             Positive = classes[0] == signature.PositiveClass ? 0 : 1,

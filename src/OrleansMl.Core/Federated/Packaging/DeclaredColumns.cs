@@ -53,9 +53,8 @@ internal sealed class DeclaredColumns
             if (input.Transform is TensorTransform tensor)
                 _sampleShapes[input.Column] =
                 [
-                    .. input.Source!.Shape.Zip(
-                        tensor.MaxShape,
-                        (length, longest) => length < 0 ? Math.Min(longest, SampleLength) : length
+                    .. input.Source!.Shape.Zip(tensor.MaxShape, (length, longest) =>
+                        length < 0 ? Math.Min(longest, SampleLength) : length
                     ),
                 ];
             AddInput(
@@ -193,8 +192,7 @@ internal sealed class DeclaredColumns
             ? sides.Select(side => (long)side).ToList()
             : null;
         var isImage = declared?.Type is FeatureType.Image;
-        var shape =
-            given
+        var shape = given
             ?? (
                 isImage ? ImageShapeOf(row) : row.ConvertAll(side => side < 0 ? SampleLength : side)
             );
@@ -401,8 +399,7 @@ internal sealed class DeclaredColumns
         if (output.Shape.Count > 0)
             return output.Shape;
 
-        var served =
-            Signature.Outputs.FirstOrDefault(tensor => tensor.Name == output.Name)
+        var served = Signature.Outputs.FirstOrDefault(tensor => tensor.Name == output.Name)
             ?? Signature.Outputs[0];
         List<int> shape = [.. served.Shape.Skip(1).Select(length => (int)length)];
         if (shape.Count == 0 || shape.Contains(TensorColumns.Variable))

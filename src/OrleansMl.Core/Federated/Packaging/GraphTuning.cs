@@ -77,10 +77,8 @@ internal static class GraphTuning
         if (earlier.Objective is not null)
             return WithEarlierObjective(config, start, reading);
 
-        var heads = start.Plan.Heads.Zip(
-            earlier.Heads,
-            (head, source) =>
-                new PlannedHead(head with { Layers = [] }, earlier.ScoresOf(head, source), head)
+        var heads = start.Plan.Heads.Zip(earlier.Heads, (head, source) =>
+            new PlannedHead(head with { Layers = [] }, earlier.ScoresOf(head, source), head)
         );
         return GraphPlanner.Connect(
             config,

@@ -50,8 +50,7 @@ internal static class NetworkTuning
         if (input.FindEncoder() is not { } encoder)
             return input;
 
-        var file =
-            config.Encoders.FirstOrDefault(file => file.Encoder.Onnx.Hex == encoder.Hash)
+        var file = config.Encoders.FirstOrDefault(file => file.Encoder.Onnx.Hex == encoder.Hash)
             ?? throw new InvalidDataException($"its encoder {encoder.Version} no longer exists");
         var wasTuned = ParameterNames.OfTuning(input).Any();
         if (config.Lora is null && wasTuned)

@@ -119,11 +119,8 @@ public sealed class SampleExamples(PackagePlan plan, int rows, int tokens)
         );
         return new(
             [Tensor(target.Tensor, datatype, target.Shape ?? [], values)],
-            Array.ConvertAll(
-                values,
-                value =>
-                    ((float)(value - (head.TargetOffset ?? 0)) - head.TargetShift)
-                    / head.TargetScale
+            Array.ConvertAll(values, value =>
+                ((float)(value - (head.TargetOffset ?? 0)) - head.TargetShift) / head.TargetScale
             )
         );
     }

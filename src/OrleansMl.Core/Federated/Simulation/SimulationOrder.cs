@@ -18,9 +18,8 @@ public static class SimulationOrder
     {
         var random = SplitMix64.For(spec.Seed, (RandomPurpose)SimulationDraw.Availability, 0);
         for (var pass = 0; ; pass++)
-            yield return Array.FindAll(
-                Shuffle(spec, SimulationDraw.Visits, pass),
-                _ => random.NextDouble() < spec.Availability
+            yield return Array.FindAll(Shuffle(spec, SimulationDraw.Visits, pass), _ =>
+                random.NextDouble() < spec.Availability
             );
     }
 

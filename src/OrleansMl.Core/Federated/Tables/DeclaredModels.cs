@@ -33,9 +33,8 @@ public static class DeclaredModels
         var plan = Plan(features, columns);
         var head = plan.Heads[0];
         var prior = PriorExamples / Math.Max(statistics.Examples, devices);
-        var logits = Array.ConvertAll(
-            columns[head.Column].Fractions,
-            fraction => (float)Math.Log(fraction + prior)
+        var logits = Array.ConvertAll(columns[head.Column].Fractions, fraction =>
+            (float)Math.Log(fraction + prior)
         );
         return new(
             PlanFile.Write(plan),

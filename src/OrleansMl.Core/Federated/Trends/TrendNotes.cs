@@ -23,8 +23,7 @@ public static class TrendNotes
         if (trend is null)
             return [];
 
-        var direction =
-            FindRisingLoss(trend.Scores)
+        var direction = FindRisingLoss(trend.Scores)
             ?? FindGrowingUpdates(trend)
             ?? (hasUsedAllRounds ? FindImprovement(trend.Scores) : null);
         return direction is null ? trend.Notes : trend.Notes.Append(direction);

@@ -157,8 +157,7 @@ public static class GraphGradients
                 if (!forward.Path.IsActive(input) || !op[i].Type.IsFloat())
                     continue;
 
-                var gradient =
-                    results.ElementAtOrDefault(i)
+                var gradient = results.ElementAtOrDefault(i)
                     ?? throw new InvalidDataException(
                         $"{node.Describe()} cannot be differentiated with respect to its input '{input}'."
                     );

@@ -66,17 +66,11 @@ internal sealed class ShapeBranches(OnnxModel model, GraphProbe probe)
         model.Graph.Node.Remove(node);
         model.Graph.Initializer.AddRange(branch.Initializer);
         model.Graph.Node.AddRange(branch.Node);
-        model.Graph.Node.AddRange(
-            branch.Output.Zip(
-                node.Output,
-                (inner, outer) =>
-                    new NodeProto
-                    {
-                        OpType = "Identity",
-                        Input = { inner.Name },
-                        Output = { outer },
-                    }
-            )
-        );
+        model.Graph.Node.AddRange(branch.Output.Zip(node.Output, (inner, outer) => new NodeProto
+                {
+                    OpType = "Identity",
+                    Input = { inner.Name },
+                    Output = { outer },
+                }));
     }
 }

@@ -53,13 +53,11 @@ public static class TrainingStep
     private static string AddLoss(GraphProto graph, IReadOnlyList<string> tensors, string[] seeds)
     {
         var writer = new GraphWriter(graph);
-        var terms = tensors.Zip(
-            seeds,
-            (tensor, seed) =>
-                (
-                    new Symbol(writer, tensor, DataType.Undefined).Cast(DataType.Float)
-                    * new Symbol(writer, writer.Weights(seed, [], [1]), DataType.Float)
-                ).Apply("ReduceSum", GraphWriter.Integer("keepdims", 0))
+        var terms = tensors.Zip(seeds, (tensor, seed) =>
+            (
+                new Symbol(writer, tensor, DataType.Undefined).Cast(DataType.Float)
+                * new Symbol(writer, writer.Weights(seed, [], [1]), DataType.Float)
+            ).Apply("ReduceSum", GraphWriter.Integer("keepdims", 0))
         );
         var loss = terms.Aggregate((sum, term) => sum + term);
 

@@ -28,9 +28,8 @@ internal sealed record CheckedGenerativeModel(
         var duplicates = correlated.Count;
         correlated =
         [
-            .. correlated.UnionBy(
-                pairs.Correlations(model, ResidualCorrelation),
-                c => (c.First, c.Second)
+            .. correlated.UnionBy(pairs.Correlations(model, ResidualCorrelation), c =>
+                (c.First, c.Second)
             ),
         ];
         if (correlated.Count > duplicates)

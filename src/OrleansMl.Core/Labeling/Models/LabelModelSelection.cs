@@ -64,10 +64,8 @@ public static class LabelModelSelection
                 ? []
                 :
                 [
-                    Score(
-                        LabelModelKind.MajorityVote,
-                        labeled,
-                        rows => MajorityVote.WithLabels(majority, rows)
+                    Score(LabelModelKind.MajorityVote, labeled, rows =>
+                        MajorityVote.WithLabels(majority, rows)
                     ),
                     Score(LabelModelKind.Generative, labeled, _ => generative.Weights),
                     Score(LabelModelKind.WeightedVote, labeled, FitWeighted),

@@ -88,8 +88,7 @@ public sealed class SeriesDetector
         ArgumentNullException.ThrowIfNull(rules);
         var local = rules.ToLocal(unixMilliseconds);
         var forecast = Predict(unixMilliseconds, local);
-        var parts =
-            _forecaster?.Explain(local, forecast)
+        var parts = _forecaster?.Explain(local, forecast)
             ?? new(forecast.Expected, 0, 0, SmootherEnsemble.StandardDeviation * forecast.Noise);
         if (_counter is null)
             return parts;

@@ -34,9 +34,8 @@ internal sealed class ShiftEstimator(
         )
             return;
 
-        before ??= Array.ConvertAll(
-            _from,
-            name => Array.IndexOf(_to, name) is >= 0 and var place ? after[place] : double.NaN
+        before ??= Array.ConvertAll(_from, name =>
+            Array.IndexOf(_to, name) is >= 0 and var place ? after[place] : double.NaN
         );
         var correction = solved.Of(before);
         if (isDirect)

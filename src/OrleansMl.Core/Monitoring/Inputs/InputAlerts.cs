@@ -115,8 +115,7 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
             .. fault.Columns.Select(column => _plan.Inputs[column].Tensor.Name).Distinct(),
         ];
         var cause = NameOf(fault.Cause);
-        var alert =
-            active
+        var alert = active
             ?? DiagnosedAlerts.Create(
                 profile.Version,
                 AlertKinds.Input,

@@ -86,9 +86,8 @@ public static class QualityPolicies
         if (
             next.Watch?.Quality is not null
             && current.Watch?.Quality is null
-            && FindCommon(
-                versions,
-                task => task.Evaluator.ExpectedTruth is null ? task.Unsupported : null
+            && FindCommon(versions, task =>
+                task.Evaluator.ExpectedTruth is null ? task.Unsupported : null
             )
                 is { } reason
         )
@@ -119,9 +118,8 @@ public static class QualityPolicies
             if (
                 rule.Metric is null
                 && QualityMeasures.IsQuality(rule.Measure)
-                && FindCommon(
-                    versions,
-                    task => task.CheckMetric(QualityMeasures.NameOf(rule.Measure))
+                && FindCommon(versions, task =>
+                    task.CheckMetric(QualityMeasures.NameOf(rule.Measure))
                 )
                     is { } problem
             )

@@ -179,9 +179,8 @@ internal sealed class TemplateExpressions(TemplateLexer tokens)
 
     private Arguments ReadArguments()
     {
-        var all = ReadList(
-            ")",
-            () => (Name: tokens.Peek(1) == "=" ? ReadKeyword() : null, Value: Counted(Read()))
+        var all = ReadList(")", () =>
+            (Name: tokens.Peek(1) == "=" ? ReadKeyword() : null, Value: Counted(Read()))
         );
         return scope =>
             new(

@@ -187,13 +187,11 @@ internal sealed class TemplateStatements
     {
         var name = _tokens.Take();
         _tokens.Expect("(");
-        var parameters = _expressions.ReadList(
-            ")",
-            () =>
-                (
-                    Name: _tokens.Take(),
-                    Default: _tokens.TryTake("=") ? _expressions.Read() : _ => Undefined
-                )
+        var parameters = _expressions.ReadList(")", () =>
+            (
+                Name: _tokens.Take(),
+                Default: _tokens.TryTake("=") ? _expressions.Read() : _ => Undefined
+            )
         );
         var body = ReadBody("endmacro");
         return Run(scope =>

@@ -92,9 +92,8 @@ internal sealed class FeatureImportance(
         foreach (var rows in Enumerable.Range(0, losses.Length).Chunk(sample.BatchRows))
         {
             // The sample is in random order, so the next row is a random one.
-            var inputs = sample.Table.Compose(
-                rows.Length,
-                (i, each) => each == feature ? (rows[i] + 1) % sample.Rows.Count : rows[i]
+            var inputs = sample.Table.Compose(rows.Length, (i, each) =>
+                each == feature ? (rows[i] + 1) % sample.Rows.Count : rows[i]
             );
             var permuted = Losses(
                 context.Model.Predict(inputs),

@@ -42,9 +42,8 @@ internal static class PartialDependence
         List<IReadOnlyList<ReportCell>> exported = [];
         foreach (var (rank, (feature, grid)) in grids.Index())
         {
-            var means = Array.ConvertAll(
-                grid,
-                source => MeanWith(sample, rows, total, feature, source)
+            var means = Array.ConvertAll(grid, source =>
+                MeanWith(sample, rows, total, feature, source)
             );
             var margin = ElementsOf(sample, element)
                 .Max(each => means.Max(mean => mean[each].Margin));

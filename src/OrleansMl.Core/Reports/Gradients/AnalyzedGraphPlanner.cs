@@ -164,8 +164,7 @@ internal sealed class AnalyzedGraphPlanner
     private (HeadPlan Head, GraphHead Scores) ImportedHead(OutputReader reader)
     {
         Require(_source.FindObstacle());
-        var output =
-            reader.Scores
+        var output = reader.Scores
             ?? throw new InvalidDataException(
                 "it declares no score for each class; import it with its class names (--labels)"
             );

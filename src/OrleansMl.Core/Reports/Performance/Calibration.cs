@@ -27,13 +27,11 @@ internal static class Calibration
         var positive = scored.Context.PositiveClass;
         var predictions = scored.Context.Predictions;
         var labels = Array.ConvertAll(scored.All, row => positive ?? (int)scored.Predicted[row]);
-        var claimed = Array.ConvertAll(
-            scored.All,
-            row => predictions.ProbabilityOf(row, labels[row])
+        var claimed = Array.ConvertAll(scored.All, row =>
+            predictions.ProbabilityOf(row, labels[row])
         );
-        var observed = Array.ConvertAll(
-            scored.All,
-            row => (int)scored.Targets[row] == labels[row] ? 1.0 : 0.0
+        var observed = Array.ConvertAll(scored.All, row =>
+            (int)scored.Targets[row] == labels[row] ? 1.0 : 0.0
         );
 
         var error =

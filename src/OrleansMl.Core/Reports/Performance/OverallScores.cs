@@ -68,14 +68,11 @@ internal static class OverallScores
             : CompareNumbers(scored, (NumberMetrics)scored.Overall);
 
         // With two classes, the macro averages add width but no insight.
-        var shown = Array.FindAll(
-            names,
-            name =>
-                baseline.ContainsKey(name)
-                && !(
-                    names.Contains(MetricNames.F1)
-                    && name.StartsWith("macro", StringComparison.Ordinal)
-                )
+        var shown = Array.FindAll(names, name =>
+            baseline.ContainsKey(name)
+            && !(
+                names.Contains(MetricNames.F1) && name.StartsWith("macro", StringComparison.Ordinal)
+            )
         );
         section.Add(
             BaselineTable(

@@ -92,9 +92,8 @@ internal static class RankingCurves
 
     private static RankedScores? Rank(ScoredRows scored, int label) =>
         RankedScores.Of(
-            Array.ConvertAll(
-                scored.All,
-                row => (float)scored.Context.Predictions.ProbabilityOf(row, label)
+            Array.ConvertAll(scored.All, row =>
+                (float)scored.Context.Predictions.ProbabilityOf(row, label)
             ),
             Array.ConvertAll(scored.Targets, target => (int)target == label)
         );

@@ -21,9 +21,8 @@ internal static class Residuals
 
     public static void Write(ScoredRows scored, SectionWriter section)
     {
-        var residuals = Array.ConvertAll(
-            scored.All,
-            row => scored.Targets[row] - scored.Predicted[row]
+        var residuals = Array.ConvertAll(scored.All, row =>
+            scored.Targets[row] - scored.Predicted[row]
         );
         section.AddMetric(
             "mean_residual",

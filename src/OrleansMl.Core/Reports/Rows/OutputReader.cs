@@ -79,8 +79,7 @@ internal sealed class OutputReader
                 : ComparedOutput.NumberOf(column, row) ?? double.NaN;
         }
 
-        var text =
-            CategoryText.Of(_groundTruth, column, row)
+        var text = CategoryText.Of(_groundTruth, column, row)
             ?? ComparedOutput.NumberOf(column, row)?.ToString(CultureInfo.InvariantCulture);
         return text is null ? double.NaN : IndexOfLabel(text);
     }

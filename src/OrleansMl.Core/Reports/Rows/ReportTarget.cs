@@ -64,8 +64,7 @@ internal sealed record ReportTarget(
     )
     {
         var known = ComparedOutput.Of(version, dataset.Schema);
-        var chosen =
-            known.FirstOrDefault(output => label is null || output.Name == label)
+        var chosen = known.FirstOrDefault(output => label is null || output.Name == label)
             ?? known.FirstOrDefault(output => output.Truth.Name == label);
         if (chosen is not null)
             return new(
@@ -97,8 +96,7 @@ internal sealed record ReportTarget(
     /// <exception cref="InvalidInputException">The dataset has no such column.</exception>
     public static DatasetColumn RequireColumn(DatasetManifest dataset, string key, string name)
     {
-        var column =
-            dataset.Schema.FirstOrDefault(column => column.Name == name)
+        var column = dataset.Schema.FirstOrDefault(column => column.Name == name)
             ?? throw new InvalidInputException(
                 $"{key}: '{name}' is not a column of {dataset.Id}{NearestName.Hint(name, [.. dataset.Schema.Select(column => column.Name)])}"
             );

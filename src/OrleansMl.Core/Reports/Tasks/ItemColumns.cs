@@ -31,10 +31,8 @@ internal sealed class ItemColumns(ReportRows rows, int[][] items)
             if (shared is not null)
                 yield return shared;
             else if (column.Kind is ColumnKind.Number or ColumnKind.Integer)
-                yield return Derive(
-                    $"avg({name})",
-                    ColumnKind.Number,
-                    item => item.Average(row => ComparedOutput.NumberOf(values, row))
+                yield return Derive($"avg({name})", ColumnKind.Number, item =>
+                    item.Average(row => ComparedOutput.NumberOf(values, row))
                 );
 
             if (
@@ -42,10 +40,8 @@ internal sealed class ItemColumns(ReportRows rows, int[][] items)
                 && values.Texts is { } texts
                 && texts.Distinct().Count() > items.Length / 2
             )
-                yield return Derive(
-                    $"length({name})",
-                    ColumnKind.Integer,
-                    item => texts[item[0]]?.EnumerateRunes().Count()
+                yield return Derive($"length({name})", ColumnKind.Integer, item =>
+                    texts[item[0]]?.EnumerateRunes().Count()
                 );
         }
     }

@@ -94,9 +94,8 @@ internal sealed class ServedTask(
             Evaluation = task.Evaluation with { Metrics = metrics },
             FlagErrors =
             [
-                .. predictions.Zip(
-                    ReadLabels(rows),
-                    (prediction, label) => prediction.Flag != (label.AsGrade() is 1)
+                .. predictions.Zip(ReadLabels(rows), (prediction, label) =>
+                    prediction.Flag != (label.AsGrade() is 1)
                 ),
             ],
         };
@@ -110,9 +109,8 @@ internal sealed class ServedTask(
         var labels = ReadLabels(rows);
         var queries = ReadQueries(rows);
         var names = string.Join(" or ", columns.Names.Select(name => $"'{name}'"));
-        var kept = Array.FindAll(
-            positions,
-            row => labels[row].AsText() is not null && queries[row] is not null
+        var kept = Array.FindAll(positions, row =>
+            labels[row].AsText() is not null && queries[row] is not null
         );
         if (kept.Length == 0)
             throw new InvalidInputException(
@@ -186,13 +184,11 @@ internal sealed class ServedTask(
     }
 
     private PredictedValue[] Require(ReportRows rows) =>
-        Array.ConvertAll(
-            Predict(rows),
-            prediction =>
-                prediction
-                ?? throw new InvalidInputException(
-                    $"The model cannot score a shuffled row: {_firstRejection}."
-                )
+        Array.ConvertAll(Predict(rows), prediction =>
+            prediction
+            ?? throw new InvalidInputException(
+                $"The model cannot score a shuffled row: {_firstRejection}."
+            )
         );
 
     /// <summary>Returns null for each row that the model's inputs cannot take.</summary>

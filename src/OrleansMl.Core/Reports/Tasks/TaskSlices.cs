@@ -30,9 +30,8 @@ internal sealed class TaskSlices : ISlicedScores
         _metric = ChooseMetric(items);
 
         // Items that do not define the metric, such as texts without entities, belong to no slice.
-        var errors = Array.ConvertAll(
-            items,
-            item => ErrorOf(Estimate(item, _metric)?.Value ?? double.NaN)
+        var errors = Array.ConvertAll(items, item =>
+            ErrorOf(Estimate(item, _metric)?.Value ?? double.NaN)
         );
         _items = [.. items.Where((_, item) => double.IsFinite(errors[item]))];
         _columns = new ItemColumns(_task.Rows, _items);
@@ -94,8 +93,8 @@ internal sealed class TaskSlices : ISlicedScores
             return HasLabels ? new(MetricNames.Accuracy, "accuracy") : AnomalyTask.Rate;
 
         return Evaluator.Deciding.FirstOrDefault(metric =>
-                items.Any(item => Estimate(item, metric) is not null)
-            ) ?? Evaluator.Primary;
+            items.Any(item => Estimate(item, metric) is not null)
+        ) ?? Evaluator.Primary;
     }
 
     private MetricEstimate? Estimate(int[] rows, MetricInfo metric)
@@ -103,9 +102,8 @@ internal sealed class TaskSlices : ISlicedScores
         if (_task.FlagErrors is not { } errors)
             return Evaluator.Estimate(Take(rows).Sums, metric.Name);
 
-        var values = Array.ConvertAll(
-            rows,
-            row => Convert.ToDouble(HasLabels ? !errors[row] : errors[row])
+        var values = Array.ConvertAll(rows, row =>
+            Convert.ToDouble(HasLabels ? !errors[row] : errors[row])
         );
         return new(values.Average(), Variance.OfMean(values)?.Value, values.Length);
     }

@@ -139,10 +139,8 @@ internal sealed class LabeledSample
                 .Batch.Columns.Where(column =>
                     column is { Vectors: null, Pixels: null, Tensors: null }
                 )
-                .Aggregate(
-                    0UL,
-                    (hash, column) =>
-                        SplitAssigner.Mix(hash ^ (SplitKeys.GroupOf(column, at.Row) ?? 0))
+                .Aggregate(0UL, (hash, column) =>
+                    SplitAssigner.Mix(hash ^ (SplitKeys.GroupOf(column, at.Row) ?? 0))
                 );
     }
 

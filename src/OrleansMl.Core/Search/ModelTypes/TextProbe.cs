@@ -34,18 +34,13 @@ internal static class TextProbe
             && error < MaxErrorRatio * ForestError(withoutText);
 
         double LinearError(RowFeatures features) =>
-            BrierScore(
-                ordered,
-                classes,
-                training =>
-                    new SoftmaxRegression(features, training, classes, Seed).AddProbabilities
+            BrierScore(ordered, classes, training =>
+                new SoftmaxRegression(features, training, classes, Seed).AddProbabilities
             );
 
         double ForestError(RowFeatures features) =>
-            BrierScore(
-                ordered,
-                classes,
-                training => new RandomForest(features, training, classes, Seed).AddProbabilities
+            BrierScore(ordered, classes, training =>
+                new RandomForest(features, training, classes, Seed).AddProbabilities
             );
     }
 

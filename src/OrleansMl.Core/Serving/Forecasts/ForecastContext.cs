@@ -59,12 +59,10 @@ public sealed class ForecastContext
             .Distinct()
             .ToDictionary(key => key, table.NoteOn);
         var closed = new ClosedSteps(table);
-        var byRow = Array.ConvertAll(
-            located,
-            row =>
-                closed.Contains(row.Key, row.Index)
-                    ? $"{ClosedSteps.Note} {notes[row.Key]}".Trim()
-                    : notes[row.Key]
+        var byRow = Array.ConvertAll(located, row =>
+            closed.Contains(row.Key, row.Index)
+                ? $"{ClosedSteps.Note} {notes[row.Key]}".Trim()
+                : notes[row.Key]
         );
         var unusual = RequestedValues.FindNotes(
             plan,
@@ -131,9 +129,8 @@ public sealed class ForecastContext
         var windows = new WindowScales(grid, table);
         return
         [
-            .. values.Zip(
-                _rows,
-                (value, row) => windows.AddTo(value, row with { Origin = row.Origin + offset })
+            .. values.Zip(_rows, (value, row) =>
+                windows.AddTo(value, row with { Origin = row.Origin + offset })
             ),
         ];
     }

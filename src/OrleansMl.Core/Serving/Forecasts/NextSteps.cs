@@ -235,13 +235,11 @@ public sealed class NextSteps
                 .Cast<byte, long>(ToTensor("history", _plan.Keys[0], texts).Data.Span)
                 .ToArray();
 
-        return Array.ConvertAll(
-            texts,
-            text =>
-                TimeCells.Read(text ?? "", notation)
-                ?? throw new InvalidInputException(
-                    $"history: expected a time such as {grid.Format(grid.Anchor)}, got {Quote(text)}."
-                )
+        return Array.ConvertAll(texts, text =>
+            TimeCells.Read(text ?? "", notation)
+            ?? throw new InvalidInputException(
+                $"history: expected a time such as {grid.Format(grid.Anchor)}, got {Quote(text)}."
+            )
         );
     }
 

@@ -41,8 +41,7 @@ public static class SeriesKeys
 
         long TimeOf(int row)
         {
-            var code =
-                cells.Encode(times, row)
+            var code = cells.Encode(times, row)
                 ?? throw new InvalidInputException($"A row has no time in {cells.Names}.");
             return grid.ToLocalStep(
                 cells.Decode(code, grid.Notation)
@@ -67,8 +66,8 @@ public static class SeriesKeys
         var texts = new string[tensor.Shape[0]];
         var offset = 0;
         for (var row = 0; row < texts.Length; row++)
-            texts[row] =
-                TensorElement.Category(tensor.Datatype, tensor.Data.Span, row, ref offset) ?? "";
+            texts[row] = TensorElement.Category(tensor.Datatype, tensor.Data.Span, row, ref offset)
+                ?? "";
         return texts;
     }
 }

@@ -299,8 +299,7 @@ internal sealed class StepPlanner(
 
         ConditionOperand Resolve(string value, int position)
         {
-            var found =
-                builder.Find(new ValueReference(bareNamesOf, value))
+            var found = builder.Find(new ValueReference(bareNamesOf, value))
                 ?? (ValueReference.Parse(value) is { } reference ? builder.Find(reference) : null);
             if (found is null)
             {

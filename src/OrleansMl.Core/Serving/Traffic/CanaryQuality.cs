@@ -75,11 +75,8 @@ internal sealed class CanaryQuality
         ArmsOf(policy, evidence)
             .Select(arms =>
                 arms.Where(arm => !arm.IsCandidate)
-                    .Join(
-                        arms.Where(arm => arm.IsCandidate),
-                        Key,
-                        Key,
-                        (stable, candidate) => (stable, candidate)
+                    .Join(arms.Where(arm => arm.IsCandidate), Key, Key, (stable, candidate) =>
+                        (stable, candidate)
                     )
                     .ToList()
             )

@@ -59,13 +59,9 @@ public readonly record struct OutputComparison(
                 }
                 var columns = rows == 0 ? 0 : left.Length / rows;
                 if (a.Shape.Count == 2 && columns > 1 && !hasLabel)
-                    CompareRows(
-                        rows,
-                        row =>
-                            TensorPrimitives.IndexOfMax<double>(left.AsSpan(row * columns, columns))
-                            == TensorPrimitives.IndexOfMax<double>(
-                                right.AsSpan(row * columns, columns)
-                            )
+                    CompareRows(rows, row =>
+                        TensorPrimitives.IndexOfMax<double>(left.AsSpan(row * columns, columns))
+                        == TensorPrimitives.IndexOfMax<double>(right.AsSpan(row * columns, columns))
                     );
             }
             else if (a.Datatype == TensorDatatypes.Bytes)
@@ -77,11 +73,9 @@ public readonly record struct OutputComparison(
             else if (rows > 0)
             {
                 var width = a.Data.Length / rows;
-                CompareRows(
-                    rows,
-                    row =>
-                        a.Data.Span.Slice(row * width, width)
-                            .SequenceEqual(b.Data.Span.Slice(row * width, width))
+                CompareRows(rows, row =>
+                    a.Data.Span.Slice(row * width, width)
+                        .SequenceEqual(b.Data.Span.Slice(row * width, width))
                 );
             }
         }

@@ -15,10 +15,10 @@ public sealed class TrafficCounters
         _arms.GetOrAdd((stage, version), static key => new ArmCounters(key.Version));
 
     internal ShadowCounters Shadow(TrafficStage stage, int version, int shadow) =>
-        _shadows.GetOrAdd(
-            (stage, version, shadow),
-            static key => new ShadowCounters(key.Version, key.Shadow)
-        );
+        _shadows.GetOrAdd((stage, version, shadow), static key => new ShadowCounters(
+            key.Version,
+            key.Shadow
+        ));
 
     /// <summary>Returns and resets the counts, grouped by stage.</summary>
     public IReadOnlyList<TrafficCounts> Take()

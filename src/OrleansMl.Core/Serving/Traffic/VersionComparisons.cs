@@ -34,13 +34,10 @@ public static class VersionComparisons
             ),
             (a, b) => SignificanceTests.Means("latency_seconds", a, b, confidence)
         );
-        Add(
-            SampleSummary.Of(baselineOutcomes),
-            SampleSummary.Of(candidateOutcomes),
-            (a, b) =>
-                kind == OutcomeKind.Binary
-                    ? SignificanceTests.Proportions("outcome", a, b, confidence)
-                    : SignificanceTests.Means("outcome", a, b, confidence)
+        Add(SampleSummary.Of(baselineOutcomes), SampleSummary.Of(candidateOutcomes), (a, b) =>
+            kind == OutcomeKind.Binary
+                ? SignificanceTests.Proportions("outcome", a, b, confidence)
+                : SignificanceTests.Means("outcome", a, b, confidence)
         );
         return metrics;
 

@@ -47,14 +47,10 @@ internal sealed class FilterParser(SearchGrammar grammar, string filter)
 
     private SearchClause ParseClause()
     {
-        var (prefix, key) =
-            _scanner.TakeName() ?? throw Malformed("a name such as tags.team or tags.`my key`");
-        var (text, comparator) = Array.Find(
-            Comparators,
-            each =>
-                char.IsLetter(each.Text[0])
-                    ? _scanner.TakeWords(each.Text)
-                    : _scanner.Take(each.Text)
+        var (prefix, key) = _scanner.TakeName()
+            ?? throw Malformed("a name such as tags.team or tags.`my key`");
+        var (text, comparator) = Array.Find(Comparators, each =>
+            char.IsLetter(each.Text[0]) ? _scanner.TakeWords(each.Text) : _scanner.Take(each.Text)
         );
         if (text is null)
             throw Malformed("a comparator such as =, !=, > or LIKE");
@@ -112,8 +108,7 @@ internal sealed class FilterParser(SearchGrammar grammar, string filter)
 
     private string ParseText(SearchField field, SearchOperator comparator)
     {
-        var text =
-            _scanner.TakeQuoted()
+        var text = _scanner.TakeQuoted()
             ?? throw new InvalidInputException(
                 $"Expected a quoted string value for {Describe(field)}, such as '0.1', got: {_scanner.Rest}"
             );

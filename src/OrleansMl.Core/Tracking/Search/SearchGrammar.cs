@@ -173,8 +173,7 @@ public sealed class SearchGrammar
     {
         TrackingRules.CheckLength(text, 2 * TrackingRules.MaxKeyLength, "order_by");
         var scanner = new SearchScanner(text);
-        var (prefix, key) =
-            scanner.TakeName()
+        var (prefix, key) = scanner.TakeName()
             ?? throw new InvalidInputException(
                 $"Invalid order_by clause '{text}': expected a name, optionally followed by ASC or DESC."
             );

@@ -43,8 +43,7 @@ internal sealed class SearchScanner(string text)
         if (!Take("."))
             return (null, first);
 
-        var key =
-            TakeQuoted("`\"'")
+        var key = TakeQuoted("`\"'")
             ?? TakeWhile(c => IsWordCharacter(c) || c is '.' or '/' or ':' or '-');
         return key is null ? null : (first, key);
     }

@@ -85,8 +85,7 @@ internal static class EncoderPlanner
         var count = checked(category.Values.Count + 1);
         if (encoder.Kind is EncoderKind.OneHot)
             return ([new OneHotLayer(count)], count);
-        var dimension =
-            (encoder as CategoryEncoder)?.Dimension
+        var dimension = (encoder as CategoryEncoder)?.Dimension
             ?? EmbeddingDimension(category.Values.Count(static v => v.Length > 0));
         List<Layer> layers = [new EmbeddingLayer(count, dimension)];
         if (encoder.Dropout > 0)

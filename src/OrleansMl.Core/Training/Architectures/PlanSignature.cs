@@ -39,8 +39,7 @@ public static class PlanSignature
         var classes = plan.Heads.FirstOrDefault(h => h.Type == FeatureType.Category)?.Classes ?? [];
         return new ModelSignature
         {
-            RowByRow =
-                plan.Graph?.IsRowByRow
+            RowByRow = plan.Graph?.IsRowByRow
                 ?? plan.Inputs.Any(input => input.FindEncoder() is { IsRowByRow: true }),
             Inputs =
             [

@@ -32,19 +32,18 @@ internal static class TagHeads
             .ToList();
         if (tags.Count == 0)
             return column.Reject<IReadOnlyList<HeadPlan>>(
-                    "column",
-                    $"'{column.Name}' has no usable tag with the separator '{separator}'. A tag must occur in at least {preprocessing.MinCount:N0} training rows, but not in every row. Set preprocessing.separator to the correct character, or use type: category."
-                ) ?? [];
+                "column",
+                $"'{column.Name}' has no usable tag with the separator '{separator}'. A tag must occur in at least {preprocessing.MinCount:N0} training rows, but not in every row. Set preprocessing.separator to the correct character, or use type: category."
+            ) ?? [];
         return
         [
             .. tags.Select(tag => new HeadPlan
             {
-                Name =
-                    earlier
-                        .FirstOrDefault(head =>
-                            head.Tag?.Output == output.Name && head.Tag.Value == tag.Tag
-                        )
-                        ?.Name
+                Name = earlier
+                    .FirstOrDefault(head =>
+                        head.Tag?.Output == output.Name && head.Tag.Value == tag.Tag
+                    )
+                    ?.Name
                     ?? names.Of($"{output.Name}_{tag.Tag}"),
                 Column = column.Name,
                 Source = column.Column,

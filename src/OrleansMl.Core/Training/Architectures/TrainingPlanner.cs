@@ -242,9 +242,8 @@ public static class TrainingPlanner
         var heads = config.Task is TableTask task
             ? [task.Plan(config, columns)]
             : config
-                .Outputs.SelectMany(
-                    PlanHeads,
-                    (output, head) => RowScales.AddTo(head, output, exposures, columns)
+                .Outputs.SelectMany(PlanHeads, (output, head) =>
+                    RowScales.AddTo(head, output, exposures, columns)
                 )
                 .ToList();
         CheckTrainer(config, columns, reading);

@@ -72,10 +72,7 @@ public static class TrainingTemplate
             );
         var yaml = text.ToString();
         // Plan now to report the same errors that training would.
-        var config = TrainingConfigParser.Parse(yaml) with
-        {
-            Encoders = files,
-        };
+        var config = TrainingConfigParser.Parse(yaml) with { Encoders = files };
         TrainingPlanner.Plan(config, dataset);
         return yaml + Chosen(config, dataset);
 

@@ -65,9 +65,8 @@ public sealed class UnitScores(TaskEvaluator evaluator)
         var reference = other.Linearize(metric);
         double[] influences = [.. reference.Influences.Zip(own.Influences, Subtract)];
         var counted = influences.Count(double.IsFinite);
-        return Array.ConvertAll(
-            influences,
-            influence => reference.Loss - own.Loss + (counted * influence)
+        return Array.ConvertAll(influences, influence =>
+            reference.Loss - own.Loss + (counted * influence)
         );
 
         // A unit can count for one version alone, such as a text in which only that version finds an entity.

@@ -30,13 +30,12 @@ internal static class GraphColumns
         var available = dataset
             .Schema.Where(column => !except.Contains(column.Name) && !targets.Contains(column.Name))
             .ToList();
-        var used =
-            (config.Task as GraphTask)?.ChooseInputs(
-                available,
-                dataset,
-                config.Outputs[0],
-                start.Signature
-            )
+        var used = (config.Task as GraphTask)?.ChooseInputs(
+            available,
+            dataset,
+            config.Outputs[0],
+            start.Signature
+        )
             ?? Choose(
                 available.FindAll(column =>
                     TypeOf(column) is not null && IsReadable(column, start.Signature)

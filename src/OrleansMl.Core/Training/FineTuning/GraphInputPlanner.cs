@@ -100,11 +100,9 @@ internal sealed class GraphInputPlanner(
 
     private TensorSignature SignatureOf(ValueInfoProto input)
     {
-        var name =
-            _preprocessed.FirstOrDefault(each => each.Tensors().Contains(input.Name))?.Name
+        var name = _preprocessed.FirstOrDefault(each => each.Tensors().Contains(input.Name))?.Name
             ?? input.Name;
-        var tensor =
-            start.Signature.Inputs.FirstOrDefault(each => each.Name == name)
+        var tensor = start.Signature.Inputs.FirstOrDefault(each => each.Name == name)
             ?? new TensorSignature
             {
                 Name = input.Name,

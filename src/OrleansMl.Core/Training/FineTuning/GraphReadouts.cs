@@ -17,8 +17,7 @@ internal sealed class GraphReadouts(
     /// <summary>Returns a tensor as one score per class or target; null if a row has more than one dimension.</summary>
     public GraphReadout? Scores(string tensor, string output)
     {
-        IReadOnlyList<long>? shape =
-            Declared(tensor)
+        IReadOnlyList<long>? shape = Declared(tensor)
             ?? (Declared(output) is { } same && KeepsWidth(tensor, output) ? same : null);
         if (shape is null && Open(output) is [_] && FinalLayer.Find(Index, tensor) is { } layer)
             shape = [layer.Outputs];
@@ -96,12 +95,9 @@ internal sealed class GraphReadouts(
     /// <summary>Returns the dimensions of one row as far as the version knows them, with −1 for the open ones.</summary>
     private List<long>? Open(string tensor)
     {
-        var shape =
-            start
-                .Signature.Outputs.FirstOrDefault(output =>
-                    output.Name == tensor && !output.AnyRank
-                )
-                ?.Shape
+        var shape = start
+            .Signature.Outputs.FirstOrDefault(output => output.Name == tensor && !output.AnyRank)
+            ?.Shape
             ?? Index.DeclarationOf(tensor)?.Shape();
         return shape is [_, ..] ? [.. shape.Skip(1)] : null;
     }

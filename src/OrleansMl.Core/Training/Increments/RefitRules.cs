@@ -22,8 +22,8 @@ internal static class RefitRules
         PlanReading reading
     )
     {
-        var isRequested =
-            config.Refit ?? (config.HalfLife is not null || config.Task?.HasOwnUpdates is true);
+        var isRequested = config.Refit
+            ?? (config.HalfLife is not null || config.Task?.HasOwnUpdates is true);
         var obstacle = FindObstacle(config, start);
         if (isRequested && obstacle is not null)
             reading.ReportKey("", config.Refit is null ? "half_life" : "refit", obstacle);

@@ -35,11 +35,8 @@ internal sealed record InputView(
 
         var subject = SubjectOf(column);
         var values = sample.Values(column);
-        yield return new InputView(
-            subject,
-            values,
-            column.Kind is not ColumnKind.Text,
-            row => sample.Format(column, row)
+        yield return new InputView(subject, values, column.Kind is not ColumnKind.Text, row =>
+            sample.Format(column, row)
         );
         if (column.Kind is not ColumnKind.Date)
             yield break;
@@ -50,20 +47,13 @@ internal sealed record InputView(
 
         InputView DatePart(string name, Func<DateTime, int> part)
         {
-            var parts = Array.ConvertAll(
-                values,
-                value =>
-                    value >= DatasetDates.Earliest && value < DatasetDates.Latest
-                        ? part(
-                            DateTime.UnixEpoch.AddTicks((long)value * TimeSpan.TicksPerMicrosecond)
-                        )
-                        : double.NaN
+            var parts = Array.ConvertAll(values, value =>
+                value >= DatasetDates.Earliest && value < DatasetDates.Latest
+                    ? part(DateTime.UnixEpoch.AddTicks((long)value * TimeSpan.TicksPerMicrosecond))
+                    : double.NaN
             );
-            return new InputView(
-                $"the {name} of {subject}",
-                parts,
-                IsOrdered: false,
-                row => Invariant($"{parts[row]}")
+            return new InputView($"the {name} of {subject}", parts, IsOrdered: false, row =>
+                Invariant($"{parts[row]}")
             );
         }
     }

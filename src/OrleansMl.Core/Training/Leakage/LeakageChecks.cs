@@ -36,16 +36,11 @@ public static class LeakageChecks
     {
         ArgumentNullException.ThrowIfNull(job);
         ArgumentNullException.ThrowIfNull(plan);
-        var data = new CheckedData(
-            reader,
-            job,
-            plan,
-            () =>
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                pulse?.Invoke();
-            }
-        );
+        var data = new CheckedData(reader, job, plan, () =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            pulse?.Invoke();
+        });
         var bias = new BiasedSplitCheck(job.Dataset);
         var (sample, overlap) = TrainingRowScan.Run(data, bias);
 
@@ -63,10 +58,8 @@ public static class LeakageChecks
             .. leaks,
             .. ownLabels,
             .. OverlapCheck.Run(data, overlap),
-            .. SplitWarnings.Of(
-                plan,
-                job.Dataset,
-                columns => data.Read(columns.Select(data.Column))
+            .. SplitWarnings.Of(plan, job.Dataset, columns =>
+                data.Read(columns.Select(data.Column))
             ),
         ];
         return new LeakageFindings(plan.Model, warnings, isWeak)

@@ -107,14 +107,12 @@ internal static class OverlapCheck
     }
 
     private static (ulong[] Hashes, Func<int, ulong[]> ReadCells) Encode(DatasetBatch batch) =>
-        (
-            TrainingRowScan.Hash(batch, 0, batch.Columns.Count, new ulong[batch.Rows]),
-            row =>
-                [
-                    .. batch.Columns.Select(column =>
-                        CellCodes.Combine(0, CellCodes.Read(column, row, batch.Rows))
-                    ),
-                ]
+        (TrainingRowScan.Hash(batch, 0, batch.Columns.Count, new ulong[batch.Rows]), row =>
+            [
+                .. batch.Columns.Select(column =>
+                    CellCodes.Combine(0, CellCodes.Read(column, row, batch.Rows))
+                ),
+            ]
         );
 
     private static ValueRole RoleOf(CheckedData data, DatasetColumn column) =>

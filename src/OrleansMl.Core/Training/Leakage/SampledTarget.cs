@@ -30,8 +30,8 @@ internal sealed class SampledTarget
             : null;
 
         var declared = DeclaredFolds(data, sample);
-        _folds =
-            declared ?? [.. Enumerable.Range(0, sample.Count).Select(row => FoldOf((ulong)row))];
+        _folds = declared
+            ?? [.. Enumerable.Range(0, sample.Count).Select(row => FoldOf((ulong)row))];
         _foldsOfDistinctRows = declared ?? [.. sample.InputHashes.Select(FoldOf)];
     }
 
@@ -59,17 +59,15 @@ internal sealed class SampledTarget
     private static int[]? DeclaredFolds(CheckedData data, RowSample sample)
     {
         if (data.Group is { } group)
-            return Array.ConvertAll(
-                sample.Values(group),
-                value => FoldOf(CellCodes.Combine(0, value))
+            return Array.ConvertAll(sample.Values(group), value =>
+                FoldOf(CellCodes.Combine(0, value))
             );
         if (data.SplitTime is not { } time)
             return null;
 
         var ranks = RankStatistics.Ranks(sample.Values(time), Enumerable.Range(0, sample.Count));
-        return Array.ConvertAll(
-            ranks,
-            rank => double.IsNaN(rank) ? 0 : (int)(rank * SingleInputSkill.Folds / sample.Count)
+        return Array.ConvertAll(ranks, rank =>
+            double.IsNaN(rank) ? 0 : (int)(rank * SingleInputSkill.Folds / sample.Count)
         );
     }
 

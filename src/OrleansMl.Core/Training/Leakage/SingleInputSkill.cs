@@ -50,9 +50,8 @@ internal sealed class SingleInputSkill(Outcome outcome, int[] rows, int[] folds)
     private Estimate Score(Func<int, (Func<int, int> LeafOf, int Leaves)> fit)
     {
         var constant = new LeafMeans(outcome, rows, _ => 0, 1);
-        var baseline = Array.ConvertAll(
-            rows,
-            row => outcome.Weights[row] * constant.ErrorOf(row)!.Value
+        var baseline = Array.ConvertAll(rows, row =>
+            outcome.Weights[row] * constant.ErrorOf(row)!.Value
         );
         var baselineSum = baseline.Sum();
         if (!(baselineSum > 0))

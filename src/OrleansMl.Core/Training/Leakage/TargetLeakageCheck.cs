@@ -56,8 +56,7 @@ internal static class TargetLeakageCheck
     {
         foreach (var view in ViewsOf(data, sample, column, target))
         {
-            var evidence =
-                TargetDependence.Find(view, target, target.Rows)
+            var evidence = TargetDependence.Find(view, target, target.Rows)
                 ?? (target.IsNumber ? null : ClassMarkers.Find(view, target));
             if (evidence is null)
                 continue;

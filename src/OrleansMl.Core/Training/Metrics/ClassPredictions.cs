@@ -91,11 +91,8 @@ internal sealed class ClassPredictions(int classes, long maxScores = ClassPredic
                 .. metrics,
                 LinearizedMetric.Ratio(MetricNames.Precision, rows, IsFound, IsFlagged),
                 LinearizedMetric.Ratio(MetricNames.Recall, rows, IsFound, IsPositive),
-                LinearizedMetric.Ratio(
-                    MetricNames.F1,
-                    rows,
-                    IsFound,
-                    row => (IsFlagged(row) + IsPositive(row)) / 2
+                LinearizedMetric.Ratio(MetricNames.F1, rows, IsFound, row =>
+                    (IsFlagged(row) + IsPositive(row)) / 2
                 ),
             ];
         return metrics.OfType<LinearizedMetric>();
@@ -147,9 +144,8 @@ internal sealed class ClassPredictions(int classes, long maxScores = ClassPredic
             .Select(column =>
                 RankedScores.Of(
                     Array.ConvertAll(rows, row => _scores[(row * Width) + column]),
-                    Array.ConvertAll(
-                        rows,
-                        row => _rows[row].Target == (classes == 2 ? Positive : column)
+                    Array.ConvertAll(rows, row =>
+                        _rows[row].Target == (classes == 2 ? Positive : column)
                     )
                 )
             )

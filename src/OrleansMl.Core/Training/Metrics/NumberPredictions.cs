@@ -69,9 +69,8 @@ internal sealed class NumberPredictions(float? quantile) : IPredictedRows
     {
         yield return Mean(MetricNames.MeanAbsoluteError, Math.Abs);
         if (quantile is { } level)
-            yield return Mean(
-                MetricNames.Pinball,
-                error => RegressionEvaluator.PinballLoss(error, level)
+            yield return Mean(MetricNames.Pinball, error =>
+                RegressionEvaluator.PinballLoss(error, level)
             );
 
         var squared = Mean(MetricNames.RootMeanSquaredError, error => error * error);

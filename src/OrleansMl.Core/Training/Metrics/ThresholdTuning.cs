@@ -60,14 +60,12 @@ public static class ThresholdTuning
         {
             Heads =
             [
-                .. member.Heads.Zip(
-                    tuned.Heads,
-                    (head, source) =>
-                        head with
-                        {
-                            Threshold = source.Threshold,
-                            ThresholdGoal = null,
-                        }
+                .. member.Heads.Zip(tuned.Heads, (head, source) =>
+                    head with
+                    {
+                        Threshold = source.Threshold,
+                        ThresholdGoal = null,
+                    }
                 ),
             ],
         };

@@ -19,8 +19,7 @@ internal static class ContinuedConfigs
     public static IEnumerable<string> List(TrainingRunSpec run, ModelVersionSnapshot version)
     {
         var submitted = Read(run.SubmittedConfig ?? run.Config);
-        var dataset =
-            version.Lineage.Data?.Source
+        var dataset = version.Lineage.Data?.Source
             ?? version.Lineage.Dataset
             ?? run.Data?.Source
             ?? run.Dataset;

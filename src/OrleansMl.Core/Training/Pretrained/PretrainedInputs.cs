@@ -29,10 +29,9 @@ internal static class PretrainedInputs
             var earlier = start?.Input(input.Name)?.FindEncoder();
             // The second input of a column holds its n-grams.
             var isFirst = i == 0 || config.Inputs[i - 1].Column != input.Column;
-            var model =
-                shared.FirstOrDefault(name =>
-                    isFirst && config.FindEncoder(name)?.InputType() == input.Type
-                ) ?? (earlier?.Type == input.Type ? FindVersion(config, earlier) : null);
+            var model = shared.FirstOrDefault(name =>
+                isFirst && config.FindEncoder(name)?.InputType() == input.Type
+            ) ?? (earlier?.Type == input.Type ? FindVersion(config, earlier) : null);
             if (
                 earlier is not null
                 && config.FindEncoder(config.HasKey(path) ? input.Encoder.Model : model)

@@ -85,8 +85,7 @@ internal static class PrivacyPlanner
                 ClipNorm = privacy.ClipNorm,
                 SamplingRate = rate,
                 Steps = length.TotalSteps,
-                NoiseMultiplier =
-                    config.CalibratedNoise
+                NoiseMultiplier = config.CalibratedNoise
                     ?? NoiseCalibration.FindNoise(
                         PrivacyAccountants.Pld,
                         privacy.Epsilon,

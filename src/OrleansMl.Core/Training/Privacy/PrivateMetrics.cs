@@ -59,13 +59,10 @@ public sealed class PrivateMetrics(IReadOnlyList<HeadPlan> heads)
     public Evaluation? Release(string split, double epsilon, SecureRandom random)
     {
         var scale = heads.Count / Math.Min(epsilon, MaxEpsilon);
-        var noisy = Array.ConvertAll(
-            _cells,
-            cells =>
-                Array.ConvertAll(
-                    cells,
-                    cell => Math.Max(0, Math.Round(cell + (scale * random.NextLaplace()), 1))
-                )
+        var noisy = Array.ConvertAll(_cells, cells =>
+            Array.ConvertAll(cells, cell =>
+                Math.Max(0, Math.Round(cell + (scale * random.NextLaplace()), 1))
+            )
         );
         var rows = noisy.Min(cells => cells.Sum());
         if (rows < MinSignal * scale)

@@ -115,9 +115,8 @@ internal static class TreeText
         var (header, trees) = Parse(text);
         return Format(
             header,
-            trees.Zip(
-                DecisionTree.ReadAll(text),
-                (lines, tree) => TreePruning.Prune(lines, tree, feature)
+            trees.Zip(DecisionTree.ReadAll(text), (lines, tree) =>
+                TreePruning.Prune(lines, tree, feature)
             )
         );
     }

@@ -24,12 +24,11 @@ public static class ModelHistories
     public static ModelHistory Of(string model, IReadOnlyList<ModelVersionSnapshot> versions)
     {
         ArgumentNullException.ThrowIfNull(versions);
-        var metric =
-            versions
-                .Select(FindEvaluation)
-                .OfType<Evaluation>()
-                .SelectMany(evaluation => evaluation.Metrics.Keys)
-                .FirstOrDefault(IsScore)
+        var metric = versions
+            .Select(FindEvaluation)
+            .OfType<Evaluation>()
+            .SelectMany(evaluation => evaluation.Metrics.Keys)
+            .FirstOrDefault(IsScore)
             ?? (
                 versions is [var latest, ..]
                 && TaskRegistry.Of(latest.Signature) is { IsNamed: true } task

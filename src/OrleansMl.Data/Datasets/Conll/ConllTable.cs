@@ -21,8 +21,7 @@ internal sealed class ConllTable : IForeignTable
     {
         var form = FileEncoding.Of(file, options.Encoding);
         var sample = ReadSample(OpenLines());
-        var layout =
-            ConllLayout.Find(sample)
+        var layout = ConllLayout.Find(sample)
             ?? throw new InvalidInputException(
                 $"{file.Name}: expected a word and its tag on each line, separated by a space or tab, but no field holds tags such as O, B-PER and I-PER."
             );

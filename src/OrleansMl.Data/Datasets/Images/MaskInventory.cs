@@ -65,9 +65,8 @@ internal sealed class MaskInventory(IReadOnlyList<DatasetColumn> schema)
     {
         for (var row = 0; _masks.Count > 0 && row < batch.Rows; row++)
         {
-            var hashes = Array.ConvertAll(
-                _columns,
-                column => batch.Columns[column].Texts![row] ?? ""
+            var hashes = Array.ConvertAll(_columns, column =>
+                batch.Columns[column].Texts![row] ?? ""
             );
             foreach (var (column, hash) in _columns.Zip(hashes))
             {

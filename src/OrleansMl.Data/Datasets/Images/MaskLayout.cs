@@ -85,8 +85,7 @@ internal sealed partial record MaskLayout(
 
         var own = folders[role];
         var isNested = folders.Take(role).Any(UsualFolder().IsMatch);
-        var split =
-            folders.FindLast(FolderLayout.IsSplitName)
+        var split = folders.FindLast(FolderLayout.IsSplitName)
             ?? own.Split('_', '-').FirstOrDefault(FolderLayout.IsSplitName);
 
         // 'train_images' pairs with 'train_masks', and not with 'test_masks'.

@@ -83,9 +83,8 @@ internal sealed class MatchRun(
         IReadOnlyList<DatasetColumn> read
     ) =>
         FindData(request, read)
-            .ExceptBy(
-                request.AppendTo!.Schema.Select(stored => stored.Name),
-                column => column.Name
+            .ExceptBy(request.AppendTo!.Schema.Select(stored => stored.Name), column =>
+                column.Name
             );
 
     private static IReadOnlyList<DatasetColumn> Widen(
@@ -153,12 +152,8 @@ internal sealed class MatchRun(
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var columns = schema
-                    .Zip(
-                        ordinals,
-                        (column, i) =>
-                            i < 0
-                                ? ColumnBatch.OfMissing(column.Kind, batch.Rows)
-                                : batch.Columns[i]
+                    .Zip(ordinals, (column, i) =>
+                        i < 0 ? ColumnBatch.OfMissing(column.Kind, batch.Rows) : batch.Columns[i]
                     )
                     .ToArray();
                 var splits = AreGiven(policy) ? batch.Splits : null;

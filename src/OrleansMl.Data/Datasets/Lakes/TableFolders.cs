@@ -188,9 +188,8 @@ internal sealed class TableFolders(DataOptions limits) : IDisposable
         var paths = await folder.FetchAsync(tables, cancellationToken);
         return
         [
-            .. tables.Zip(
-                paths,
-                (listed, path) => new DatasetSourceFile(listed.Key, path) { IsInFolder = true }
+            .. tables.Zip(paths, (listed, path) =>
+                new DatasetSourceFile(listed.Key, path) { IsInFolder = true }
             ),
         ];
     }

@@ -50,12 +50,9 @@ internal sealed class HuggingFaceFeatures
             : null;
 
     private static JsonElement Find(JsonElement root, params string[] path) =>
-        path.Aggregate(
-            root,
-            (parent, name) =>
-                parent.ValueKind is JsonValueKind.Object
-                && parent.TryGetProperty(name, out var child)
-                    ? child
-                    : default
+        path.Aggregate(root, (parent, name) =>
+            parent.ValueKind is JsonValueKind.Object && parent.TryGetProperty(name, out var child)
+                ? child
+                : default
         );
 }

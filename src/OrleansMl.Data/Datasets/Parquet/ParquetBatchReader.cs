@@ -240,11 +240,8 @@ internal sealed class ParquetBatchReader : IDisposable
             case ColumnReader<FixedLenByteArray> reader
                 when _buffer.Columns[index].Pixels is { } pixels:
                 var width = ShardSchema.Width(column.Column);
-                Read(
-                    reader,
-                    index,
-                    rows,
-                    (_, v, row) => Bytes(v.Pointer, width).CopyTo(pixels.AsSpan(row * width))
+                Read(reader, index, rows, (_, v, row) =>
+                    Bytes(v.Pointer, width).CopyTo(pixels.AsSpan(row * width))
                 );
                 break;
             case ColumnReader<bool> reader:
@@ -270,28 +267,18 @@ internal sealed class ParquetBatchReader : IDisposable
                 break;
             case ColumnReader<FixedLenByteArray> reader:
                 var length = _file.Reader.FileMetaData.Schema.Column(column.Ordinal).TypeLength;
-                Read(
-                    reader,
-                    index,
-                    rows,
-                    (cells, v, row) => cells.Store(Bytes(v.Pointer, length), row)
+                Read(reader, index, rows, (cells, v, row) =>
+                    cells.Store(Bytes(v.Pointer, length), row)
                 );
                 break;
             case ColumnReader<ByteArray> reader when column.Type.Coding == ParquetCoding.Decimal:
-                Read(
-                    reader,
-                    index,
-                    rows,
-                    (cells, v, row) => cells.Store(Bytes(v.Pointer, v.Length), row)
+                Read(reader, index, rows, (cells, v, row) =>
+                    cells.Store(Bytes(v.Pointer, v.Length), row)
                 );
                 break;
             default:
-                Read(
-                    (ColumnReader<ByteArray>)_readers[index]!,
-                    index,
-                    rows,
-                    (cells, v, row) =>
-                        cells.StoreText(Text(Bytes(v.Pointer, v.Length), column, row), row)
+                Read((ColumnReader<ByteArray>)_readers[index]!, index, rows, (cells, v, row) =>
+                    cells.StoreText(Text(Bytes(v.Pointer, v.Length), column, row), row)
                 );
                 break;
         }

@@ -42,9 +42,8 @@ internal sealed class ParquetLists
         (_read, _add) = reader switch
         {
             ColumnReader<bool> flags => Bind(flags, value => _builder.Add(value ? 1L : 0L)),
-            ColumnReader<int> integers => Bind(
-                integers,
-                value => _builder.Add(isUnsigned ? (uint)value : (long)value)
+            ColumnReader<int> integers => Bind(integers, value =>
+                _builder.Add(isUnsigned ? (uint)value : (long)value)
             ),
             ColumnReader<long> integers => Bind(integers, value => AddInteger(value, isUnsigned)),
             ColumnReader<float> floats => Bind(floats, value => _builder.Add((double)value)),

@@ -144,8 +144,7 @@ internal sealed class ParquetPlan
         if (_request.PersonalData.Protects(name))
             column = column.As(ColumnKind.Text) ?? column;
         else if (_request.ColumnKinds.TryGetValue(name, out var requested))
-            column =
-                column.As(requested)
+            column = column.As(requested)
                 ?? throw new InvalidInputException(
                     $"{file.Name}: column '{name}' cannot be read as the requested type {requested}, because its type in the file is {DatasetSchemas.Describe(column.Column)}."
                 );

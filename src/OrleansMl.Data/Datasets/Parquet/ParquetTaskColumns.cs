@@ -42,10 +42,8 @@ internal sealed class ParquetTaskColumns(
                 .Select(column =>
                     (
                         column.Key,
-                        Create(
-                            column.Key,
-                            [column.Key],
-                            record => ToText(record.GetProperty(column.Key))
+                        Create(column.Key, [column.Key], record =>
+                            ToText(record.GetProperty(column.Key))
                         )
                     )
                 ),
@@ -73,10 +71,8 @@ internal sealed class ParquetTaskColumns(
         if (!lists.Derives(lists.Spans))
             return found;
 
-        var spans = Create(
-            lists.Spans,
-            sources,
-            record => lists.Flatten(record)[lists.Spans]!.ToJsonString(Unescaped)
+        var spans = Create(lists.Spans, sources, record =>
+            lists.Flatten(record)[lists.Spans]!.ToJsonString(Unescaped)
         );
         found.Add(
             (

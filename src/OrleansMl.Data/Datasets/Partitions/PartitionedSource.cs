@@ -95,9 +95,8 @@ internal sealed class PartitionedSource(
         request with
         {
             ColumnKinds = request
-                .ColumnKinds.ExceptBy(
-                    partitions.Select(partition => partition.Name),
-                    kind => kind.Key
+                .ColumnKinds.ExceptBy(partitions.Select(partition => partition.Name), kind =>
+                    kind.Key
                 )
                 .ToDictionary(),
         };

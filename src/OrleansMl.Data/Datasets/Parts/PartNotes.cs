@@ -74,9 +74,8 @@ internal sealed partial class PartNotes
     private string Describe(Entry note)
     {
         var next = 0;
-        var text = Counts.Replace(
-            note.Text,
-            _ => note.Counts[next++].ToString("N0", CultureInfo.InvariantCulture)
+        var text = Counts.Replace(note.Text, _ =>
+            note.Counts[next++].ToString("N0", CultureInfo.InvariantCulture)
         );
         if (note.Files == _files || note.NamesFile)
             return text;

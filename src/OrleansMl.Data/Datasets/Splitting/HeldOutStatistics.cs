@@ -87,16 +87,13 @@ internal sealed class HeldOutStatistics(
             return await SumAsync(PartsOf(block));
 
         var statistics = new DatasetStatistics(schema, limits);
-        await files.ReadAsync(
-            shards[block.First],
-            schema,
-            batch =>
-                statistics.Add(
-                    batch,
-                    batch.Splits.Contains(DatasetSplits.Train)
-                        ? row => batch.Splits[row] != DatasetSplits.Train
-                        : null
-                )
+        await files.ReadAsync(shards[block.First], schema, batch =>
+            statistics.Add(
+                batch,
+                batch.Splits.Contains(DatasetSplits.Train)
+                    ? row => batch.Splits[row] != DatasetSplits.Train
+                    : null
+            )
         );
         return await files.OffPoolAsync(statistics.ToStatistics);
     }

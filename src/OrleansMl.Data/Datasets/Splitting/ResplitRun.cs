@@ -137,16 +137,12 @@ internal sealed class ResplitRun
     private async Task ScanAsync(int index, SplitBoundaries boundaries)
     {
         var times = _policy.Time is { } column ? new ShardTimes(column) : null;
-        await _files.ReadAsync(
-            _shards[index],
-            _keyColumns,
-            batch =>
-            {
-                times?.Add(batch.Columns[0], batch.Rows);
-                for (var row = 0; row < batch.Rows; row++)
-                    boundaries.Add(_keys.Of(batch.Columns, row), isAdded: index >= _existing);
-            }
-        );
+        await _files.ReadAsync(_shards[index], _keyColumns, batch =>
+        {
+            times?.Add(batch.Columns[0], batch.Rows);
+            for (var row = 0; row < batch.Rows; row++)
+                boundaries.Add(_keys.Of(batch.Columns, row), isAdded: index >= _existing);
+        });
         _shards[index] = _shards[index] with { Times = times?.ToRange() };
     }
 

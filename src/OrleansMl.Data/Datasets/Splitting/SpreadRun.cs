@@ -151,8 +151,9 @@ internal sealed class SpreadRun(
         {
             sample.Add(Hash(batch), CellsOf(batch));
             foreach (var (column, values) in batch.Columns.Index())
-                excessLengths[column] +=
-                    values.Texts?.Sum(text => (long?)text?.Length - MinLengthOfFreeText) ?? 0;
+                excessLengths[column] += values.Texts?.Sum(text =>
+                    (long?)text?.Length - MinLengthOfFreeText
+                ) ?? 0;
         }
         return new RepeatAnalysis(sample, [.. _columns.Zip(excessLengths, RoleOf)]);
     }

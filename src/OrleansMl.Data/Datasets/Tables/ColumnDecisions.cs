@@ -37,8 +37,7 @@ internal sealed class ColumnDecisions
         _evidence = evidence;
         _ambiguities = new TableAmbiguityErrors(isWhole);
         _isWhole = isWhole;
-        _mark =
-            ParseMark(options.DecimalMark)
+        _mark = ParseMark(options.DecimalMark)
             ?? One(
                 evidence.Any(f => IsNumeric(f) && f.OnlyPoint is not null),
                 evidence.Any(f => IsNumeric(f) && f.OnlyComma is not null),
@@ -47,8 +46,7 @@ internal sealed class ColumnDecisions
             )
             ?? InheritMark(evidence, before, hasCommas);
         _separatorsMark = hasCommas ? NumberText.Point : null;
-        _dayFirst =
-            ParseOrder(options.DateOrder)
+        _dayFirst = ParseOrder(options.DateOrder)
             ?? One(
                 evidence.Any(f => IsDated(f) && f.OnlyDayFirst is not null),
                 evidence.Any(f => IsDated(f) && f.OnlyMonthFirst is not null),

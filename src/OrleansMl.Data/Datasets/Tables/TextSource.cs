@@ -137,8 +137,7 @@ internal sealed class TextSource : IRowSource
                 Encoding = _request.Table.Encoding ?? DatasetEncoding,
                 DecimalMark = mark,
                 DateOrder = order,
-                Missing =
-                    _request.Table.Missing?.Union(before?.Missing ?? []).ToArray()
+                Missing = _request.Table.Missing?.Union(before?.Missing ?? []).ToArray()
                     ?? before?.Missing,
                 KeepWords = _request.Table.KeepWords ?? before?.KeepWords,
             };

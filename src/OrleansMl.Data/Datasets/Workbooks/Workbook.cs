@@ -46,8 +46,7 @@ internal sealed class Workbook : IForeignTable
         {
             CheckSize();
             using var document = Open();
-            var book =
-                document.WorkbookPart
+            var book = document.WorkbookPart
                 ?? throw new InvalidInputException(
                     $"{_file.Name}: expected an Excel workbook, got an Office document that contains no workbook."
                 );

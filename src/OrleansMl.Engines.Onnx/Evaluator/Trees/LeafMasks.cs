@@ -80,9 +80,8 @@ internal sealed unsafe class LeafMasks<T> : ILeafFinder
         var bins = CountBlocks(trees.Length) * features.Sum(feature => (long)feature.Count);
         return features.Length <= MasksPerTraversal * Lanes
             && Math.Min(masks, bins) <= ushort.MaxValue
-            && Array.TrueForAll(
-                trees,
-                tree => tree.Splits.Length < MaxLeaves && CountPaths(tree) <= MaxLeaves
+            && Array.TrueForAll(trees, tree =>
+                tree.Splits.Length < MaxLeaves && CountPaths(tree) <= MaxLeaves
             );
     }
 

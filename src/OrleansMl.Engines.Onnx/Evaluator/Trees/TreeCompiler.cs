@@ -73,14 +73,8 @@ internal sealed class TreeCompiler(bool usesVectors)
             throw new NotSupportedException(
                 $"more than {MaxSplits:N0} splits, or {MaxLayerSplits:N0} in one tree"
             );
-        return Array.TrueForAll(
-            tree.Splits,
-            split =>
-                split
-                    is {
-                        Test: SplitTest.LessOrEqual or SplitTest.Member,
-                        Threshold: not double.NaN
-                    }
+        return Array.TrueForAll(tree.Splits, split =>
+            split is { Test: SplitTest.LessOrEqual or SplitTest.Member, Threshold: not double.NaN }
         )
             ? tree
             : throw new NotSupportedException(
@@ -140,13 +134,11 @@ internal sealed class TreeCompiler(bool usesVectors)
                 "trees with this many distinct thresholds and categories"
             );
 
-        var trees = Array.ConvertAll(
-            group,
-            tree =>
-                tree with
-                {
-                    Features = Array.ConvertAll(tree.Features, feature => positions[feature]),
-                }
+        var trees = Array.ConvertAll(group, tree =>
+            tree with
+            {
+                Features = Array.ConvertAll(tree.Features, feature => positions[feature]),
+            }
         );
         var layer = new TreeLayer(bins, CreateFinder(trees, bins), treesPerScore, usesVectors);
         _bytes += layer.Bytes;

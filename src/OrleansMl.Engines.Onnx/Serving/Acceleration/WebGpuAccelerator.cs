@@ -64,11 +64,10 @@ internal sealed class WebGpuAccelerator(string name, int index) : OnnxAccelerato
             if (!s_isRegistered)
                 Register();
             s_isRegistered = true;
-            s_device =
-                OrtEnv
-                    .Instance()
-                    .GetEpDevices()
-                    .FirstOrDefault(accelerator => accelerator.EpName == Provider)
+            s_device = OrtEnv
+                .Instance()
+                .GetEpDevices()
+                .FirstOrDefault(accelerator => accelerator.EpName == Provider)
                 ?? throw Unavailable(
                     "ONNX Runtime found no GPU. Install the GPU's driver, give this process access to the GPU, and restart it."
                 );
@@ -78,8 +77,7 @@ internal sealed class WebGpuAccelerator(string name, int index) : OnnxAccelerato
 
     private void Register()
     {
-        var path =
-            FindPlugIn()
+        var path = FindPlugIn()
             ?? throw Unavailable(
                 "this program lacks the WebGPU plug-in (Microsoft.ML.OnnxRuntime.EP.WebGpu)."
             );

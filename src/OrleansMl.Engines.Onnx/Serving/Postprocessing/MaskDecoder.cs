@@ -27,9 +27,8 @@ internal sealed class MaskDecoder(MaskOutput output, ImageFeed feed) : IOutputDe
         var masks = new byte[files.Count][];
         foreach (var bucket in divide(new int[files.Count]))
         {
-            var sizes = Array.ConvertAll(
-                bucket,
-                row => SizeOf(files[row].Span, feed.NameOf(row, files.Count))
+            var sizes = Array.ConvertAll(bucket, row =>
+                SizeOf(files[row].Span, feed.NameOf(row, files.Count))
             );
             var memory = new TensorMemory();
             var logits = run([feed.Decode(files, bucket, memory)]);

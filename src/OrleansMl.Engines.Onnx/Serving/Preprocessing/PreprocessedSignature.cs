@@ -98,8 +98,7 @@ internal static class PreprocessedSignature
         string name
     )
     {
-        var tensor =
-            inputs.Find(input => input.Name == name)
+        var tensor = inputs.Find(input => input.Name == name)
             ?? throw new InvalidInputException(
                 $"the preprocessing of '{step.Name}' fills the input '{name}', but the graph's inputs are {string.Join(", ", inputs.Select(input => $"'{input.Name}'"))}."
             );

@@ -47,9 +47,8 @@ internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, Node
             ?
             [
                 .. Read(request[Name])
-                    .Zip(
-                        Read(request[pair]),
-                        (first, second) => _tokenizer.EncodePair(first, second, MaxTokens)
+                    .Zip(Read(request[pair]), (first, second) =>
+                        _tokenizer.EncodePair(first, second, MaxTokens)
                     ),
             ]
             :

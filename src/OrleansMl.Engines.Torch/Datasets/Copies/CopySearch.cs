@@ -43,9 +43,8 @@ internal sealed class CopySearch(SplitTable table, ModelPlan model)
         var isJoined = Array.ConvertAll(rows, row => sizes[row] > 1 && IsOneRecord(row));
         var paired = whole.Multiplicity > 1 ? Pair(hashes, whole.Multiplicity) : rows;
         return new RowCopies(
-            Array.ConvertAll(
-                rows,
-                row => isJoined[first[row]] && !hasConflict[first[row]] ? first[row] : row
+            Array.ConvertAll(rows, row =>
+                isJoined[first[row]] && !hasConflict[first[row]] ? first[row] : row
             ),
             Array.ConvertAll(rows, row => isJoined[first[row]] ? first[row] : paired[row])
         );
@@ -84,9 +83,8 @@ internal sealed class CopySearch(SplitTable table, ModelPlan model)
     {
         var earlier = new OccurrenceCounter(hashes.Length);
         return FindFirst(
-            Array.ConvertAll(
-                hashes,
-                hash => OccurrenceHashes.Of(hash, earlier.Add(hash) / multiplicity)
+            Array.ConvertAll(hashes, hash =>
+                OccurrenceHashes.Of(hash, earlier.Add(hash) / multiplicity)
             )
         );
     }
@@ -120,9 +118,8 @@ internal sealed class CopySearch(SplitTable table, ModelPlan model)
                 dense.Values[row].Slice(slice.Offset, slice.Width)
             ),
             FeatureColumn.Sparse sparse => HashOf<SparseEntry>(
-                Array.FindAll(
-                    sparse.Values[row].ToArray(),
-                    entry => entry.Place >= slice.Offset && entry.Place < slice.Offset + slice.Width
+                Array.FindAll(sparse.Values[row].ToArray(), entry =>
+                    entry.Place >= slice.Offset && entry.Place < slice.Offset + slice.Width
                 )
             ),
             var column => HashOf(column.BytesOf(row)),

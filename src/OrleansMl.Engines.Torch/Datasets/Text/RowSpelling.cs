@@ -24,9 +24,8 @@ internal sealed class RowSpelling
         {
             var classes = Vocabulary.Of(head.Classes);
             _columns.Add(
-                (
-                    plan.Inputs.Count + targets.IndexOf(head.Column),
-                    label => classes.Find(label) ?? label
+                (plan.Inputs.Count + targets.IndexOf(head.Column), label =>
+                    classes.Find(label) ?? label
                 )
             );
         }

@@ -45,8 +45,7 @@ internal static class TrainingVocabularies
             },
             FitText = (input, text) =>
             {
-                var transform =
-                    fitted.GetValueOrDefault((input.Column, text))
+                var transform = fitted.GetValueOrDefault((input.Column, text))
                     ?? TermFrequencies.Fit(
                         text,
                         Read(

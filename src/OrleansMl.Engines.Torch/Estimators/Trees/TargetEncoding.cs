@@ -58,18 +58,14 @@ internal static class TargetEncoding
 
     /// <summary>Returns the rows with the means of a fitted model.</summary>
     public static SplitTable Apply(ModelPlan model, SplitTable table) =>
-        Rewrite(
-            model,
-            table,
-            (category, features) => category.WriteForTrees((int)features[0], features)
+        Rewrite(model, table, (category, features) =>
+            category.WriteForTrees((int)features[0], features)
         );
 
     /// <summary>Returns the rows without means. A warm start's new trees train on these, because the inherited means hold the targets of old rows.</summary>
     public static SplitTable Hide(ModelPlan model, SplitTable table) =>
-        Rewrite(
-            model,
-            table,
-            (category, features) => features.Slice(1, category.MeansPerValue).Clear()
+        Rewrite(model, table, (category, features) =>
+            features.Slice(1, category.MeansPerValue).Clear()
         );
 
     private static SplitTable Rewrite(
@@ -79,16 +75,11 @@ internal static class TargetEncoding
     )
     {
         var encoded = EncodedInputs(model);
-        return encoded.Count == 0
-            ? table
-            : Copy(
-                table,
-                row =>
-                {
-                    foreach (var (_, offset, category) in encoded)
-                        write(category, row[offset..]);
-                }
-            );
+        return encoded.Count == 0 ? table : Copy(table, row =>
+            {
+                foreach (var (_, offset, category) in encoded)
+                    write(category, row[offset..]);
+            });
     }
 
     /// <summary>Lists the inputs that have target means, each with the position of its first feature.</summary>

@@ -61,8 +61,8 @@ internal sealed class TreeTrainer(
         validationRows = validationRows is null
             ? null
             : TargetEncoding.Apply(model, validationRows);
-        _monitored =
-            validationRows ?? (Monitored is null ? null : TargetEncoding.Apply(model, Monitored));
+        _monitored = validationRows
+            ?? (Monitored is null ? null : TargetEncoding.Apply(model, Monitored));
 
         // LightGBM's bins cannot use the memory that loading and encoding the rows have left behind.
         if (Fold is null && rows.Spill is null && rows.Bytes >= MinCollectedBytes)

@@ -36,11 +36,8 @@ internal static class ActivationFusion
                     && IsCubic(graph, scaled, x)
                 )
             )
-                return Replace(
-                    node,
-                    "FusedGelu",
-                    [x],
-                    op => ActivationOperators.ApplyGelu(op[0], !isExact)
+                return Replace(node, "FusedGelu", [x], op =>
+                    ActivationOperators.ApplyGelu(op[0], !isExact)
                 );
         }
         return null;

@@ -52,11 +52,8 @@ internal static class LayerFusion
                 && first == second
                 && Centering(graph, first) == (x, axis)
             )
-                return Replace(
-                    node,
-                    NormalizationKind,
-                    [x],
-                    op => Normalize(op, axis, epsilon)
+                return Replace(node, NormalizationKind, [x], op =>
+                    Normalize(op, axis, epsilon)
                 ) with
                 {
                     NormalizesLastAxis = axis == -1,

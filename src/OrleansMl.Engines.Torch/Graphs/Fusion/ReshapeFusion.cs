@@ -30,11 +30,8 @@ internal static class ReshapeFusion
                 return null;
         }
 
-        return Replace(
-            node,
-            node.Kind,
-            [x],
-            op => op[0].reshape([.. sizes.Select((size, axis) => size ?? op[0].shape[axis])])
+        return Replace(node, node.Kind, [x], op =>
+            op[0].reshape([.. sizes.Select((size, axis) => size ?? op[0].shape[axis])])
         );
     }
 

@@ -35,9 +35,8 @@ internal sealed class RecordedSegment : IDisposable
     public void Forward()
     {
         var results = Run();
-        Outputs = Array.ConvertAll(
-            results,
-            part => Array.ConvertAll(part, value => value.ToLeaf())
+        Outputs = Array.ConvertAll(results, part =>
+            Array.ConvertAll(part, value => value.ToLeaf())
         );
         Free(results);
     }

@@ -53,9 +53,8 @@ internal static class ControlOperators
             var slices = inputs.Select(steps => loop.Own(steps[i]));
             loop.Advance([.. loop.Carried, .. slices, .. Captured(op)]);
         }
-        return loop.Results(
-            skipped: 0,
-            (steps, i) => Orient("output", steps, i).movedim([0], [Setting("output_axes", i)])
+        return loop.Results(skipped: 0, (steps, i) =>
+            Orient("output", steps, i).movedim([0], [Setting("output_axes", i)])
         );
 
         long Setting(string name, int i) => op.Ints($"scan_{name}")?[i] ?? 0;

@@ -77,8 +77,7 @@ internal static class ConvolutionOperators
         };
 
         var extra = op.Ints("output_padding") ?? new long[strides.Length];
-        var wanted =
-            op.Ints("output_shape")?[^strides.Length..]
+        var wanted = op.Ints("output_shape")?[^strides.Length..]
             ?? (window.IsSame ? window.Map(i => window.Input[i] * strides[i]) : null);
         if (wanted is not null)
             window.Distribute(

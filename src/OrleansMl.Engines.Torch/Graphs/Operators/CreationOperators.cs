@@ -66,11 +66,8 @@ internal static class CreationOperators
         op.Int("dtype") is > 0 and var type ? GraphTensors.TypeOf(type) : otherwise;
 
     private static Tensor Normal(NodeCall op, long[] shape, ScalarType type) =>
-        Draw(
-            op,
-            shape,
-            TypeOf(op, type),
-            x => x.normal_(op.Float("mean", 0), op.Float("scale", 1))
+        Draw(op, shape, TypeOf(op, type), x =>
+            x.normal_(op.Float("mean", 0), op.Float("scale", 1))
         );
 
     private static Tensor Uniform(NodeCall op, long[] shape, ScalarType type) =>

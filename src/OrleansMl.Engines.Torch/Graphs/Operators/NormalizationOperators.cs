@@ -158,9 +158,8 @@ internal static class NormalizationOperators
     {
         if (
             x.ndim < 2
-            || !Array.TrueForAll(
-                vectors,
-                vector => vector.shape is [var size] && size == x.shape[1]
+            || !Array.TrueForAll(vectors, vector =>
+                vector.shape is [var size] && size == x.shape[1]
             )
         )
             throw new InvalidInputException(

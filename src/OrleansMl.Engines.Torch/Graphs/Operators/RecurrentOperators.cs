@@ -12,43 +12,31 @@ internal static class RecurrentOperators
     private static readonly int[] GruGateOrder = [1, 0, 2];
 
     public static Tensor[] RNN(NodeCall op) =>
-        Recur(
-            op,
-            states: 1,
-            ["Tanh"],
-            pass =>
-                pass.Unroll(
-                    (input, state) =>
-                        [
-                            pass.Activate(
-                                0,
-                                input + F.linear(state[0], pass.Recurrent, pass.RecurrentBias)
-                            ),
-                        ]
-                )
+        Recur(op, states: 1, ["Tanh"], pass =>
+            pass.Unroll(
+                (input, state) =>
+                    [
+                        pass.Activate(
+                            0,
+                            input + F.linear(state[0], pass.Recurrent, pass.RecurrentBias)
+                        ),
+                    ]
+            )
         );
 
     public static Tensor[] GRU(NodeCall op)
     {
         var resetsAfter = op.Flag("linear_before_reset");
-        return Recur(
-            op,
-            states: 1,
-            ["Sigmoid", "Tanh"],
-            pass =>
-                (resetsAfter ? pass.TryFused("aten::gru", GruGateOrder) : null)
-                ?? pass.Unroll((input, state) => StepGru(pass, input, state[0], resetsAfter))
+        return Recur(op, states: 1, ["Sigmoid", "Tanh"], pass =>
+            (resetsAfter ? pass.TryFused("aten::gru", GruGateOrder) : null)
+            ?? pass.Unroll((input, state) => StepGru(pass, input, state[0], resetsAfter))
         );
     }
 
     public static Tensor[] LSTM(NodeCall op) =>
-        Recur(
-            op,
-            states: 2,
-            ["Sigmoid", "Tanh", "Tanh"],
-            pass =>
-                pass.TryFused("aten::lstm", LstmGateOrder)
-                ?? pass.Unroll((input, state) => StepLstm(pass, input, state[0], state[1]))
+        Recur(op, states: 2, ["Sigmoid", "Tanh", "Tanh"], pass =>
+            pass.TryFused("aten::lstm", LstmGateOrder)
+            ?? pass.Unroll((input, state) => StepLstm(pass, input, state[0], state[1]))
         );
 
     private static Tensor[] StepGru(

@@ -15,44 +15,36 @@ internal static class ReductionOperators
 
     // Unlike the root of a sum of squares, a norm has a finite gradient at zero.
     public static Tensor ReduceL2(NodeCall op) =>
-        Reduce(
-            op,
-            (x, axes) =>
-                axes.Aggregate(Real(x), (result, axis) => result.norm((int)axis, keepdim: true))
+        Reduce(op, (x, axes) =>
+            axes.Aggregate(Real(x), (result, axis) => result.norm((int)axis, keepdim: true))
         );
 
     public static Tensor ReduceLogSum(NodeCall op) => Reduce(op, (x, axes) => Total(x, axes).log());
 
     public static Tensor ReduceLogSumExp(NodeCall op) =>
-        Reduce(
-            op,
-            (x, axes) => axes.Aggregate(x, (result, axis) => result.logsumexp(axis, keepdim: true))
+        Reduce(op, (x, axes) =>
+            axes.Aggregate(x, (result, axis) => result.logsumexp(axis, keepdim: true))
         );
 
     public static Tensor ReduceMean(NodeCall op) => Reduce(op, (x, axes) => Average(Real(x), axes));
 
     public static Tensor ReduceProd(NodeCall op) =>
-        Reduce(
-            op,
-            (x, axes) => axes.Aggregate(x, (result, axis) => result.prod(axis, keepdim: true))
+        Reduce(op, (x, axes) =>
+            axes.Aggregate(x, (result, axis) => result.prod(axis, keepdim: true))
         );
 
     public static Tensor ReduceMax(NodeCall op) =>
-        Reduce(
-            op,
-            (x, axes) =>
-                IsEmptyFloatTensor(x)
-                    ? Total(x, axes) + double.NegativeInfinity
-                    : x.amax(axes, keepdim: true)
+        Reduce(op, (x, axes) =>
+            IsEmptyFloatTensor(x)
+                ? Total(x, axes) + double.NegativeInfinity
+                : x.amax(axes, keepdim: true)
         );
 
     public static Tensor ReduceMin(NodeCall op) =>
-        Reduce(
-            op,
-            (x, axes) =>
-                IsEmptyFloatTensor(x)
-                    ? Total(x, axes) + double.PositiveInfinity
-                    : x.amin(axes, keepdim: true)
+        Reduce(op, (x, axes) =>
+            IsEmptyFloatTensor(x)
+                ? Total(x, axes) + double.PositiveInfinity
+                : x.amin(axes, keepdim: true)
         );
 
     public static Tensor GlobalAveragePool(NodeCall op) => Average(op[0], op[0].AxesFrom(2));

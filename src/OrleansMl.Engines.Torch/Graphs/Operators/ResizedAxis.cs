@@ -50,8 +50,9 @@ internal sealed record ResizedAxis(NodeCall Op, int Axis, long Length, long Size
         var lengths = Array.ConvertAll(axes, axis => op[0].shape[axis]);
         if (!op.Has(3) || op.Integers(3) is not { Length: > 0 } sizes)
         {
-            var scales =
-                op.Node.Source.Find("scales")?.Floats.Select(scale => (double)scale).ToArray()
+            var scales = op.Node.Source.Find("scales")
+                ?.Floats.Select(scale => (double)scale)
+                .ToArray()
                 ?? op.Value(op.Opset < 11 ? 1 : 2).ToNumbers();
 
             // ONNX Runtime multiplies in single precision, which decides the size when the product is nearly an integer.

@@ -50,12 +50,10 @@ internal static class ShapeOperators
 
         return axes.Select(x.Axis)
             .OrderDescending()
-            .Aggregate(
-                x,
-                (result, axis) =>
-                    x.shape[axis] == 1
-                        ? result.squeeze(axis)
-                        : throw new InvalidInputException($"The size of axis {axis} is not 1.")
+            .Aggregate(x, (result, axis) =>
+                x.shape[axis] == 1
+                    ? result.squeeze(axis)
+                    : throw new InvalidInputException($"The size of axis {axis} is not 1.")
             );
     }
 
@@ -83,8 +81,7 @@ internal static class ShapeOperators
         var parts = op.Node.Outputs.Length;
         var length = op[0].shape[axis];
         var size = (length + parts - 1) / parts;
-        var sizes =
-            op.Integers(1, "split")
+        var sizes = op.Integers(1, "split")
             ??
             [
                 .. Enumerable

@@ -29,9 +29,8 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
 
     /// <summary>Returns the new rows that a fit learns, together with the old rows of a role.</summary>
     public int[] Learned(bool isServed, RowRoles old = RowRoles.None) =>
-        Array.FindAll(
-            With(RowRoles.New | old),
-            row => isServed || (Roles[row] & HeldOut) == RowRoles.None
+        Array.FindAll(With(RowRoles.New | old), row =>
+            isServed || (Roles[row] & HeldOut) == RowRoles.None
         );
 
     /// <summary>Returns the weights that give some new and sampled rows the class proportions of the dataset. Their mean is 1.</summary>

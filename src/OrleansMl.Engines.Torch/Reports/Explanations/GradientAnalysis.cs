@@ -90,12 +90,10 @@ internal sealed class GradientAnalysis(
 
         return
         [
-            .. _inspected.Inputs.Zip(
-                totals,
-                (input, total) =>
-                    input.Features[0].Transform is ImageTransform image
-                        ? Black(image)
-                        : total.Sum / total.Count.clamp_min(1)
+            .. _inspected.Inputs.Zip(totals, (input, total) =>
+                input.Features[0].Transform is ImageTransform image
+                    ? Black(image)
+                    : total.Sum / total.Count.clamp_min(1)
             ),
         ];
     }

@@ -27,13 +27,8 @@ internal static class ShadowModels
             var mean = HeadPrediction.Mean(
                 head,
                 [
-                    .. members.Zip(
-                        tables,
-                        (member, table) =>
-                            (
-                                member.Weight,
-                                Train(context, member.Plan, table, trained, model)[output]
-                            )
+                    .. members.Zip(tables, (member, table) =>
+                        (member.Weight, Train(context, member.Plan, table, trained, model)[output])
                     ),
                 ]
             );

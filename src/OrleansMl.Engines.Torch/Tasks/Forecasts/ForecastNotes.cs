@@ -55,8 +55,8 @@ internal static class ForecastNotes
         if (intermittent > 0)
             yield return $"In {intermittent:N0} of {tested:N0} series, over a third of the values are 0. Their forecast is the expected value, chosen by squared error: {Describe(combination.Intermittent)}. MASE would favor a forecast of 0; compare rmse instead.";
 
-        var regressed =
-            plan.Regressors?.Select(term => plan.Known![term.Column].Input.Column) ?? [];
+        var regressed = plan.Regressors?.Select(term => plan.Known![term.Column].Input.Column)
+            ?? [];
         var others = string.Join(", ", known.Except(regressed).Select(column => $"'{column}'"));
         if (others.Length > 0)
             yield return $"Only trees read {others}, so any effect is limited to their weight in the forecast.";

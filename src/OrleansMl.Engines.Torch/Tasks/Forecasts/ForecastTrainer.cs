@@ -127,9 +127,8 @@ internal sealed class ForecastTrainer : ITrainingAttempt
         );
         _warnings.AddRange(
             splits
-                .Zip(
-                    evaluations,
-                    (each, evaluation) => each.Scores.FindWarning(Forecast, evaluation)
+                .Zip(evaluations, (each, evaluation) =>
+                    each.Scores.FindWarning(Forecast, evaluation)
                 )
                 .OfType<TrainingWarning>()
         );
@@ -206,18 +205,14 @@ internal sealed class ForecastTrainer : ITrainingAttempt
             method.ToPlan(),
             rows.Rows < MinParallelRows ? 1 : _context.Job.Cores,
             new TreesState()
-        ).Fit(
-            rows,
-            validationRows: null,
-            (_, _) =>
-            {
-                _context.Observer.Stop.ThrowIfCancellationRequested();
-                _iterations++;
-                _clock.Count(rows.Rows);
-                _context.Observer.OnProgress(Progress, []);
-                return !_context.Observer.HandOverRequested;
-            }
-        );
+        ).Fit(rows, validationRows: null, (_, _) =>
+        {
+            _context.Observer.Stop.ThrowIfCancellationRequested();
+            _iterations++;
+            _clock.Count(rows.Rows);
+            _context.Observer.OnProgress(Progress, []);
+            return !_context.Observer.HandOverRequested;
+        });
 
     private void Pulse()
     {

@@ -40,16 +40,11 @@ internal sealed class ItemCounter(Interactions events, double halfLife, Action b
         var popularity = new double[counts.Popularity.Length];
         for (var i = 0; i < earlier?.Popularity.Length; i++)
             popularity[i] = earlier.Popularity[i] * Decay(i % Scales, now - earlier.Now);
-        var first = new FirstEvents(
-            events,
-            from,
-            through,
-            (item, time) =>
-            {
-                for (var scale = 0; scale < Scales; scale++)
-                    popularity[(item * Scales) + scale] += Decay(scale, now - time);
-            }
-        );
+        var first = new FirstEvents(events, from, through, (item, time) =>
+        {
+            for (var scale = 0; scale < Scales; scale++)
+                popularity[(item * Scales) + scale] += Decay(scale, now - time);
+        });
         for (var i = 0; i < popularity.Length; i++)
             counts.Popularity[i] = (float)popularity[i];
 

@@ -12,9 +12,8 @@ internal sealed record Query(Interactions Events, int User, int Start, int End, 
 
     /// <summary>The events to predict.</summary>
     public Interaction[] Wanted =>
-        Array.FindAll(
-            Events.Of(User)[Start..End].ToArray(),
-            each => each.IsInterest && each.Stage == Stage
+        Array.FindAll(Events.Of(User)[Start..End].ToArray(), each =>
+            each.IsInterest && each.Stage == Stage
         );
 
     /// <summary>Samples the queries of a stage. The users are in the order of their hashes, so the first ones are a random sample.</summary>

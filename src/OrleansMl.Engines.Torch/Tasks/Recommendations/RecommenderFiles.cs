@@ -81,10 +81,8 @@ internal static class RecommenderFiles
                     events.Select(each => new object[] { each.Item, each.Time })
                 )
             );
-            var history = Array.ConvertAll(
-                events,
-                each =>
-                    (Item: Array.BinarySearch(ids, each.Item, StringComparer.Ordinal), each.Time)
+            var history = Array.ConvertAll(events, each =>
+                (Item: Array.BinarySearch(ids, each.Item, StringComparer.Ordinal), each.Time)
             );
             recommender.Terms.SetHistory(
                 Histories.Summarize(history.AsSpan(), Comparer<int>.Default)

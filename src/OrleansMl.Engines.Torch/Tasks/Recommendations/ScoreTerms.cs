@@ -18,9 +18,8 @@ internal sealed class ScoreTerms(ItemCounts counts)
     public const float MinWeightSum = 1e-20f;
     private const float PopularityOffset = 0.1f;
 
-    private readonly float[] _popularity = Array.ConvertAll(
-        counts.Popularity,
-        users => MathF.Log(PopularityOffset + users)
+    private readonly float[] _popularity = Array.ConvertAll(counts.Popularity, users =>
+        MathF.Log(PopularityOffset + users)
     );
     private readonly (float Newest, float All)[] _similarities = new (float, float)[
         counts.Items.Length

@@ -97,9 +97,8 @@ internal sealed class WeightFit
             {
                 double[] moved =
                 [
-                    .. weights.Zip(
-                        direction,
-                        (weight, change) => weight - Math.ScaleB(change, -halving)
+                    .. weights.Zip(direction, (weight, change) =>
+                        weight - Math.ScaleB(change, -halving)
                     ),
                 ];
                 if (Evaluate(moved) is var next && next.Loss < current.Loss)

@@ -40,13 +40,11 @@ internal sealed class ActivationProbe
 
         using var scope = torch.NewDisposeScope();
         using var assembler = new BatchAssembler(table, plan);
-        context.Batcher.Infer(
-            assembler.Assemble(rows).To(context.Batcher.Device),
-            part =>
-                network.Forward(
-                    (context.Network as EncoderNetwork)?.Encode(part, training: false) ?? part,
-                    training: false
-                )
+        context.Batcher.Infer(assembler.Assemble(rows).To(context.Batcher.Device), part =>
+            network.Forward(
+                (context.Network as EncoderNetwork)?.Encode(part, training: false) ?? part,
+                training: false
+            )
         );
         return [.. probe._layers.Select(layer => layer.Value.ToActivity(step, layer.Key))];
     }

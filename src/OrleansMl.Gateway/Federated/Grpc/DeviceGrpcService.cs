@@ -49,13 +49,11 @@ internal sealed class DeviceGrpcService(
     public static void MapProto(IEndpointRouteBuilder routes)
     {
         routes
-            .MapGet(
-                $"/proto/{ProtoFile}",
-                () =>
-                    Results.Stream(
-                        typeof(DeviceGrpcService).Assembly.GetManifestResourceStream(ProtoFile)!,
-                        "text/plain; charset=utf-8"
-                    )
+            .MapGet($"/proto/{ProtoFile}", () =>
+                Results.Stream(
+                    typeof(DeviceGrpcService).Assembly.GetManifestResourceStream(ProtoFile)!,
+                    "text/plain; charset=utf-8"
+                )
             )
             .WithTags("Federated devices")
             .IsOpen()
@@ -67,163 +65,140 @@ internal sealed class DeviceGrpcService(
     public override Task<RegisterReply> Register(
         RegisterRequest request,
         ServerCallContext context
-    ) =>
-        RunAsync(
-            context,
-            isOpen: true,
-            async http =>
-            {
-                var device = await registrar.RegisterAsync(
-                    new DeviceRegistration
-                    {
-                        Secret = request.Secret,
-                        Rejoin = request.Rejoin,
-                        Labels = new Dictionary<string, string>(request.Labels),
-                        Attestation = request.Attestation.Length > 0 ? request.Attestation : null,
-                    },
-                    http
-                );
-                return new RegisterReply
+    ) => RunAsync(context, isOpen: true, async http =>
+        {
+            var device = await registrar.RegisterAsync(
+                new DeviceRegistration
                 {
-                    Device = device.Device,
-                    Token = device.Token,
-                    ExpiresInSeconds = (device.ExpiresAt - time.GetUtcNow()).TotalSeconds,
-                };
-            }
-        );
+                    Secret = request.Secret,
+                    Rejoin = request.Rejoin,
+                    Labels = new Dictionary<string, string>(request.Labels),
+                    Attestation = request.Attestation.Length > 0 ? request.Attestation : null,
+                },
+                http
+            );
+            return new RegisterReply
+            {
+                Device = device.Device,
+                Token = device.Token,
+                ExpiresInSeconds = (device.ExpiresAt - time.GetUtcNow()).TotalSeconds,
+            };
+        });
 
     public override Task<ForgetReply> Forget(ForgetRequest request, ServerCallContext context) =>
-        RunAsync(
-            context,
-            isOpen: true,
-            async http =>
-            {
-                await access.ForgetCallerAsync(http);
-                return new ForgetReply();
-            }
-        );
+        RunAsync(context, isOpen: true, async http =>
+        {
+            await access.ForgetCallerAsync(http);
+            return new ForgetReply();
+        });
 
     public override Task<CheckInReply> CheckIn(CheckInCall request, ServerCallContext context) =>
-        RunAsync(
-            context,
-            async call =>
-            {
-                var response = await checkIns.SelectAsync(
-                    new CheckInRequest
-                    {
-                        Job = request.Job.Length > 0 ? request.Job : null,
-                        Capabilities = request.Capabilities,
-                        WaitSeconds = request.WaitSeconds,
-                        Declined =
-                            request.DeclinedReason.Length == 0
-                                ? null
-                                : new()
-                                {
-                                    Reason = request.DeclinedReason,
-                                    Column = request.DeclinedColumn,
-                                },
-                        MemoryBytes = request.MemoryBytes == 0 ? null : request.MemoryBytes,
-                        Operators = request.Operators.Count == 0 ? null : request.Operators,
-                    },
-                    call
-                );
-                if (!response.IsAccepted)
-                    return new CheckInReply
-                    {
-                        RetryAfterSeconds = response.RetryAfterSeconds,
-                        Reason = response.Reason,
-                    };
-                var round = response.Round;
-                var device = call.Device.Number;
+        RunAsync(context, async call =>
+        {
+            var response = await checkIns.SelectAsync(
+                new CheckInRequest
+                {
+                    Job = request.Job.Length > 0 ? request.Job : null,
+                    Capabilities = request.Capabilities,
+                    WaitSeconds = request.WaitSeconds,
+                    Declined =
+                        request.DeclinedReason.Length == 0
+                            ? null
+                            : new()
+                            {
+                                Reason = request.DeclinedReason,
+                                Column = request.DeclinedColumn,
+                            },
+                    MemoryBytes = request.MemoryBytes == 0 ? null : request.MemoryBytes,
+                    Operators = request.Operators.Count == 0 ? null : request.Operators,
+                },
+                call
+            );
+            if (!response.IsAccepted)
                 return new CheckInReply
                 {
-                    Task = tasks.Issue(round, device),
-                    Job = round.Job,
-                    Round = round.Round,
-                    Plan = JsonSerializer.Serialize(round.Plan, ContractsJson.Options),
-                    BaseSha256 = round.Base.Hex,
-                    BaseBytes = round.BaseBytes,
-                    RemainingSeconds = (round.Deadline - time.GetUtcNow()).TotalSeconds,
-                    Group = round.Plan.Secure is null ? "" : SecureStepNames.GroupOf(round, device),
+                    RetryAfterSeconds = response.RetryAfterSeconds,
+                    Reason = response.Reason,
                 };
-            }
-        );
+            var round = response.Round;
+            var device = call.Device.Number;
+            return new CheckInReply
+            {
+                Task = tasks.Issue(round, device),
+                Job = round.Job,
+                Round = round.Round,
+                Plan = JsonSerializer.Serialize(round.Plan, ContractsJson.Options),
+                BaseSha256 = round.Base.Hex,
+                BaseBytes = round.BaseBytes,
+                RemainingSeconds = (round.Deadline - time.GetUtcNow()).TotalSeconds,
+                Group = round.Plan.Secure is null ? "" : SecureStepNames.GroupOf(round, device),
+            };
+        });
 
     public override Task GetWeights(
         WeightsRequest request,
         IServerStreamWriter<Chunk> responseStream,
         ServerCallContext context
-    ) =>
-        RunAsync(
-            context,
-            async call =>
+    ) => RunAsync(context, async call =>
+        {
+            var round = await tasks.RequireBaseAsync(request.Task, call);
+            if (
+                request.Offset < 0
+                || request.Offset > (request.From.Length > 0 ? 0 : round.BaseBytes)
+            )
+                throw RequestException.Invalid(
+                    $"offset: expected 0 to {round.BaseBytes} (the size of the weights), got {request.Offset}. If 'from' is set, the offset must be 0."
+                );
+            if (
+                request.From.Length > 0
+                && await deltas.FindAsync(round, request.From, call.Aborted) is { } delta
+                && delta.TryOpen() is { } difference
+            )
             {
-                var round = await tasks.RequireBaseAsync(request.Task, call);
-                if (
-                    request.Offset < 0
-                    || request.Offset > (request.From.Length > 0 ? 0 : round.BaseBytes)
-                )
-                    throw RequestException.Invalid(
-                        $"offset: expected 0 to {round.BaseBytes} (the size of the weights), got {request.Offset}. If 'from' is set, the offset must be 0."
-                    );
-                if (
-                    request.From.Length > 0
-                    && await deltas.FindAsync(round, request.From, call.Aborted) is { } delta
-                    && delta.TryOpen() is { } difference
-                )
+                await using (difference)
                 {
-                    await using (difference)
-                    {
-                        await SendAsync(difference, responseStream, call.Aborted);
-                        metrics.Sent(round, call.Device.Number, difference.Length);
-                    }
-                    return true;
+                    await SendAsync(difference, responseStream, call.Aborted);
+                    metrics.Sent(round, call.Device.Number, difference.Length);
                 }
-                using var lease = await artifacts.AcquireAsync(round.Base, call.Aborted);
-                await using var file = File.OpenRead(lease.Path);
-                file.Position = request.Offset;
-                await SendAsync(file, responseStream, call.Aborted);
-                metrics.Sent(round, call.Device.Number, round.BaseBytes - request.Offset);
                 return true;
             }
-        );
+            using var lease = await artifacts.AcquireAsync(round.Base, call.Aborted);
+            await using var file = File.OpenRead(lease.Path);
+            file.Position = request.Offset;
+            await SendAsync(file, responseStream, call.Aborted);
+            metrics.Sent(round, call.Device.Number, round.BaseBytes - request.Offset);
+            return true;
+        });
 
     public override Task<ModelReply> GetModel(ModelRequest request, ServerCallContext context) =>
-        RunAsync(
-            context,
-            async call => new ModelReply
-            {
-                Model = JsonSerializer.Serialize<object>(
-                    DeviceModels.NamesAlias(request.Job)
-                        ? await models.GetAliasedAsync(request.Job, call)
-                        : await models.GetModelAsync(request.Job, call),
-                    ContractsJson.Options
-                ),
-            }
-        );
+        RunAsync(context, async call => new ModelReply
+        {
+            Model = JsonSerializer.Serialize<object>(
+                DeviceModels.NamesAlias(request.Job)
+                    ? await models.GetAliasedAsync(request.Job, call)
+                    : await models.GetModelAsync(request.Job, call),
+                ContractsJson.Options
+            ),
+        });
 
     public override Task GetFile(
         FileRequest request,
         IServerStreamWriter<Chunk> responseStream,
         ServerCallContext context
-    ) =>
-        RunAsync(
-            context,
-            async call =>
-            {
-                var id = await models.RequireFileAsync(request.Job, request.Sha256, call);
-                using var lease = await artifacts.AcquireAsync(id, call.Aborted);
-                await using var file = File.OpenRead(lease.Path);
-                if (request.Offset < 0 || request.Offset > file.Length)
-                    throw RequestException.Invalid(
-                        $"offset: expected 0 to {file.Length} (the size of the file), got {request.Offset}."
-                    );
+    ) => RunAsync(context, async call =>
+        {
+            var id = await models.RequireFileAsync(request.Job, request.Sha256, call);
+            using var lease = await artifacts.AcquireAsync(id, call.Aborted);
+            await using var file = File.OpenRead(lease.Path);
+            if (request.Offset < 0 || request.Offset > file.Length)
+                throw RequestException.Invalid(
+                    $"offset: expected 0 to {file.Length} (the size of the file), got {request.Offset}."
+                );
 
-                file.Position = request.Offset;
-                await SendAsync(file, responseStream, call.Aborted);
-                return true;
-            }
-        );
+            file.Position = request.Offset;
+            await SendAsync(file, responseStream, call.Aborted);
+            return true;
+        });
 
     public override Task<UpdateReply> PutUpdate(
         IAsyncStreamReader<UpdateChunk> requestStream,
@@ -232,54 +207,46 @@ internal sealed class DeviceGrpcService(
     {
         // The update has limits of its own.
         RequestBodies.LiftServerLimit(context.GetHttpContext());
-        return RunAsync(
-            context,
-            async call =>
-            {
-                if (!await requestStream.MoveNext(call.Aborted))
-                    throw RequestException.Invalid(
-                        "No message was received. Expected a message that names the task and contains the update's hash, size and data."
-                    );
-                var first = requestStream.Current;
-                if (!ArtifactId.TryParse(first.Sha256, null, out var content))
-                    throw RequestException.Invalid(
-                        $"sha256: expected 64 lower-case hexadecimal digits, got '{first.Sha256}'."
-                    );
-                await using var body = new ChunkStream(requestStream);
-                var progress = await updates.TakeAsync(
-                    tasks.Require(first.Task, call),
-                    content,
-                    first.Bytes,
-                    from: null,
-                    body,
-                    call
+        return RunAsync(context, async call =>
+        {
+            if (!await requestStream.MoveNext(call.Aborted))
+                throw RequestException.Invalid(
+                    "No message was received. Expected a message that names the task and contains the update's hash, size and data."
                 );
-                return progress.Answer is { } response
-                    ? new UpdateReply { Round = response.Round }
-                    : throw RequestException.Invalid(
-                        $"The update is incomplete: received {progress.Received} of {first.Bytes} bytes."
-                    );
-            }
-        );
+            var first = requestStream.Current;
+            if (!ArtifactId.TryParse(first.Sha256, null, out var content))
+                throw RequestException.Invalid(
+                    $"sha256: expected 64 lower-case hexadecimal digits, got '{first.Sha256}'."
+                );
+            await using var body = new ChunkStream(requestStream);
+            var progress = await updates.TakeAsync(
+                tasks.Require(first.Task, call),
+                content,
+                first.Bytes,
+                from: null,
+                body,
+                call
+            );
+            return progress.Answer is { } response
+                ? new UpdateReply { Round = response.Round }
+                : throw RequestException.Invalid(
+                    $"The update is incomplete: received {progress.Received} of {first.Bytes} bytes."
+                );
+        });
     }
 
     public override Task<StepReply> PutStep(StepMessage request, ServerCallContext context) =>
-        RunAsync(
-            context,
-            async call =>
-            {
-                await steps.SendAsync(request.Task, request.Step, request.Data.Memory, call);
-                return new StepReply();
-            }
-        );
+        RunAsync(context, async call =>
+        {
+            await steps.SendAsync(request.Task, request.Step, request.Data.Memory, call);
+            return new StepReply();
+        });
 
     public override Task<StepAnswer> GetStep(StepRequest request, ServerCallContext context) =>
-        RunAsync(
-            context,
-            async call =>
-                await steps.WaitAsync(request.Task, request.Step, call) is { } response
-                    ? new StepAnswer { Data = UnsafeByteOperations.UnsafeWrap(response) }
-                    : new StepAnswer { Pending = true }
+        RunAsync(context, async call =>
+            await steps.WaitAsync(request.Task, request.Step, call) is { } response
+                ? new StepAnswer { Data = UnsafeByteOperations.UnsafeWrap(response) }
+                : new StepAnswer { Pending = true }
         );
 
     private Task<T> RunAsync<T>(ServerCallContext call, Func<DeviceCall, Task<T>> run) =>

@@ -36,9 +36,8 @@ internal sealed class DeviceModels(
 
     // Concurrent requests share one call, so a job's grain gets at most one call at a time from each silo.
     private readonly SharedReads<string, PublishedModel?> _jobs = new(time, static (_, _) => false);
-    private readonly SharedReads<string, PublishedAlias> _aliases = new(
-        time,
-        static (_, _) => false
+    private readonly SharedReads<string, PublishedAlias> _aliases = new(time, static (_, _) =>
+        false
     );
     private readonly SharedReads<CatalogQuery, IReadOnlyList<FederatedJobSummary>> _activeJobs =
         new(time, static (_, _) => false);

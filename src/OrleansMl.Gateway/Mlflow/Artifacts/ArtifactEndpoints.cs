@@ -136,8 +136,10 @@ internal static class ArtifactEndpoints
             );
 
         var uri = (await call.Scope.RunAsync(id)).ArtifactUri;
-        var location =
-            await new ArtifactLocator(call).FindUriAsync(uri, TrackedPath.Normalize(path))
+        var location = await new ArtifactLocator(call).FindUriAsync(
+            uri,
+            TrackedPath.Normalize(path)
+        )
             ?? throw new InvalidInputException(
                 $"The artifacts at '{uri}' are not stored in this cluster. Upload the file with MLflow's client."
             );

@@ -12,8 +12,8 @@ internal sealed class ArtifactReader(MlflowCall call)
     public async Task<object?> ListAsync(string rootUri, string field)
     {
         var path = RequestedPath(field);
-        var location =
-            await new ArtifactLocator(call).FindUriAsync(rootUri, path) ?? throw Elsewhere(rootUri);
+        var location = await new ArtifactLocator(call).FindUriAsync(rootUri, path)
+            ?? throw Elsewhere(rootUri);
         return new { RootUri = rootUri, Files = await ListAsync(location, path) };
     }
 

@@ -136,23 +136,23 @@ internal static class EvaluationDatasetEndpoints
     private static async Task<object?> AddExperimentsAsync(MlflowCall call)
     {
         var experiments = await ExperimentsAsync(call);
-        return await UpdateAsync(
-            call,
-            dataset => dataset.WithExperiments(experiments) with { UpdatedAt = call.Now }
+        return await UpdateAsync(call, dataset =>
+            dataset.WithExperiments(experiments) with
+            {
+                UpdatedAt = call.Now,
+            }
         );
     }
 
     private static async Task<object?> RemoveExperimentsAsync(MlflowCall call)
     {
         var ids = await ExperimentIdsAsync(call);
-        return await UpdateAsync(
-            call,
-            dataset =>
-                dataset with
-                {
-                    ExperimentIds = [.. dataset.ExperimentIds.Except(ids)],
-                    UpdatedAt = call.Now,
-                }
+        return await UpdateAsync(call, dataset =>
+            dataset with
+            {
+                ExperimentIds = [.. dataset.ExperimentIds.Except(ids)],
+                UpdatedAt = call.Now,
+            }
         );
     }
 

@@ -25,8 +25,7 @@ internal sealed class GraphQlExecutor(HttpContext context)
     {
         foreach (var field in fields)
         {
-            var fieldType =
-                GraphQlSchema.FindField(type, field.Name)?.Trim('[', ']')
+            var fieldType = GraphQlSchema.FindField(type, field.Name)?.Trim('[', ']')
                 ?? throw new InvalidInputException($"Type '{type}' has no field '{field.Name}'.");
             if (GraphQlSchema.IsObject(fieldType) && field.Selections.Count == 0)
                 throw new InvalidInputException(

@@ -168,9 +168,11 @@ internal static class LoggedModelEndpoints
 
     private static async Task<object?> SetTagsAsync(MlflowCall call)
     {
-        await UpdateAsync(
-            call,
-            model => model with { Tags = model.Tags.With(call.Fields.Pairs("tags")) }
+        await UpdateAsync(call, model =>
+            model with
+            {
+                Tags = model.Tags.With(call.Fields.Pairs("tags")),
+            }
         );
         return await GetAsync(call);
     }
@@ -178,17 +180,15 @@ internal static class LoggedModelEndpoints
     private static async Task<object?> DeleteTagAsync(MlflowCall call)
     {
         var key = call.RouteValue("key") ?? throw call.Fields.Missing("tag_key");
-        await UpdateAsync(
-            call,
-            model =>
-                model.Tags.ContainsKey(key)
-                    ? model with
-                    {
-                        Tags = model.Tags.Remove(key),
-                    }
-                    : throw new NotFoundException(
-                        $"No tag with key '{key}' on logged model '{model.Id}'."
-                    )
+        await UpdateAsync(call, model =>
+            model.Tags.ContainsKey(key)
+                ? model with
+                {
+                    Tags = model.Tags.Remove(key),
+                }
+                : throw new NotFoundException(
+                    $"No tag with key '{key}' on logged model '{model.Id}'."
+                )
         );
         return null;
     }

@@ -93,13 +93,11 @@ internal static class AliasEndpoints
 
         await MoveAsync(call, model, alias, version.Version);
         if (spelling != model.Record.AliasSpellings.GetValueOrDefault(alias, alias))
-            await call.UpdateAsync(
-                model,
-                record =>
-                    record with
-                    {
-                        AliasSpellings = record.AliasSpellings.SetItem(alias, spelling),
-                    }
+            await call.UpdateAsync(model, record =>
+                record with
+                {
+                    AliasSpellings = record.AliasSpellings.SetItem(alias, spelling),
+                }
             );
         return null;
     }
@@ -112,9 +110,11 @@ internal static class AliasEndpoints
             return null;
 
         await MoveAsync(call, model, alias, version: null);
-        await call.UpdateAsync(
-            model,
-            record => record with { AliasSpellings = record.AliasSpellings.Remove(alias) }
+        await call.UpdateAsync(model, record =>
+            record with
+            {
+                AliasSpellings = record.AliasSpellings.Remove(alias),
+            }
         );
         return null;
     }

@@ -116,9 +116,12 @@ internal static class ModelVersionEndpoints
     private static Task<object?> DescribeAsync(MlflowCall call)
     {
         var description = call.Description();
-        return ChangeAsync(
-            call,
-            version => version with { Description = description, UpdatedAt = call.Now }
+        return ChangeAsync(call, version =>
+            version with
+            {
+                Description = description,
+                UpdatedAt = call.Now,
+            }
         );
     }
 

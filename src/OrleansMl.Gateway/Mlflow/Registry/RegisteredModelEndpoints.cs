@@ -120,9 +120,12 @@ internal static class RegisteredModelEndpoints
         var description = call.Description();
         return await RespondAsync(
             call,
-            await ChangeAsync(
-                call,
-                record => record with { Description = description, UpdatedAt = call.Now }
+            await ChangeAsync(call, record =>
+                record with
+                {
+                    Description = description,
+                    UpdatedAt = call.Now,
+                }
             )
         );
     }
@@ -149,9 +152,13 @@ internal static class RegisteredModelEndpoints
         var now = call.Now;
         return await RespondAsync(
             call,
-            await call.UpdateAsync(
-                model,
-                record => record with { Name = fullName, UpdatedAt = now, RenamedAt = now }
+            await call.UpdateAsync(model, record =>
+                record with
+                {
+                    Name = fullName,
+                    UpdatedAt = now,
+                    RenamedAt = now,
+                }
             )
         );
     }

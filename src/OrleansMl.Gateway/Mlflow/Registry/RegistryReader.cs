@@ -129,8 +129,7 @@ internal sealed class RegistryReader(MlflowCall call)
                 continue;
 
             var name = names.Contains(model.Name) ? model.Name + Displaced : model.Name;
-            var record =
-                records.GetValueOrDefault(model.Name)
+            var record = records.GetValueOrDefault(model.Name)
                 ?? new(model.Name, name, model.CreatedAt.ToUnixTimeMilliseconds(), 0);
             records[model.Name] = record with
             {

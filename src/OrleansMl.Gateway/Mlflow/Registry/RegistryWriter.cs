@@ -40,8 +40,7 @@ internal static class RegistryWriter
         await store.TryAddAsync(model.Record, call.Aborted);
         return model with
         {
-            Record =
-                await store.UpdateAsync(model.Id, change, call.Aborted)
+            Record = await store.UpdateAsync(model.Id, change, call.Aborted)
                 ?? throw new ConflictException(
                     $"Registered Model '{model.Record.Name}' was changed by another request. Try again."
                 ),

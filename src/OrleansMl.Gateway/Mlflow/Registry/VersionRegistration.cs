@@ -190,8 +190,7 @@ internal sealed class VersionRegistration(MlflowCall call)
     /// <summary>Returns the ONNX file, then the files in its folder that may hold its weights, with paths relative to that folder.</summary>
     private List<TrackedFile> OnnxFiles(IReadOnlyList<TrackedFile> files, string onnxPath)
     {
-        var onnx =
-            files.FirstOrDefault(file => file.Path == onnxPath)
+        var onnx = files.FirstOrDefault(file => file.Path == onnxPath)
             ?? throw new InvalidInputException(
                 $"{MlModelFile.Name} names the ONNX file '{onnxPath}', but the model has no such file. Log the model again."
             );

@@ -101,18 +101,17 @@ internal sealed class VersionSources(MlflowCall call)
         var name = reference[..split];
         var selector = reference[(split + 1)..];
         var reader = new RegistryReader(call);
-        var model =
-            await reader.FindReadableAsync(name) ?? throw RegistryReader.ModelNotFound(name);
+        var model = await reader.FindReadableAsync(name)
+            ?? throw RegistryReader.ModelNotFound(name);
         RegisteredVersionRecord version;
         if (reference[split] == '@' || selector == "latest")
             version = await AliasEndpoints.ResolveAsync(reader, model, selector);
         else if (selector.All(char.IsAsciiDigit))
             version = await reader.GetVersionAsync(model, RegistryReader.ParseVersion(selector));
         else
-            version =
-                (await reader.ListVersionsAsync(model)).FindLast(each =>
-                    each.Stage == ModelStages.Parse(selector)
-                )
+            version = (await reader.ListVersionsAsync(model)).FindLast(each =>
+                each.Stage == ModelStages.Parse(selector)
+            )
                 ?? throw new NotFoundException(
                     $"Registered Model '{name}' has no version in the stage '{selector}'."
                 );

@@ -145,8 +145,7 @@ internal sealed class PeftAdapter
     private static float[] Read(string path, GraphWeight factor)
     {
         using var source = SafetensorsSource.Open(path);
-        var entry =
-            source.Find(factor.Name)
+        var entry = source.Find(factor.Name)
             ?? throw new InvalidDataException($"The weights file has no tensor '{factor.Name}'.");
         var values = new float[factor.ToSpec().Elements];
         source.Read(entry, 0, MemoryMarshal.AsBytes(values.AsSpan()));

@@ -68,18 +68,16 @@ internal static class ScheduleEndpoints
             .WithName("listScheduleFirings")
             .TakesQuery("count", "Number of firings, 1 to 100.", JsonSchemaType.Integer);
         schedules
-            .MapPost(
-                "/{schedule}/pause",
-                (string schedule, HttpContext context) => PauseAsync(schedule, true, context)
+            .MapPost("/{schedule}/pause", (string schedule, HttpContext context) =>
+                PauseAsync(schedule, true, context)
             )
             .Needs(OperationAccess.ControlSchedule)
             .Audited("schedule.pause", "schedule", "schedule")
             .WithSummary("Pause a schedule")
             .TakesNoBody();
         schedules
-            .MapPost(
-                "/{schedule}/resume",
-                (string schedule, HttpContext context) => PauseAsync(schedule, false, context)
+            .MapPost("/{schedule}/resume", (string schedule, HttpContext context) =>
+                PauseAsync(schedule, false, context)
             )
             .Needs(OperationAccess.ControlSchedule)
             .Audited("schedule.resume", "schedule", "schedule")
@@ -265,8 +263,7 @@ internal static class ScheduleEndpoints
     )
     {
         var grain = Grain(schedule, context);
-        var found =
-            await grain.GetAsync(context.RequestAborted)
+        var found = await grain.GetAsync(context.RequestAborted)
             ?? throw new NotFoundException($"Schedule '{schedule}' was not found.");
         Caller.RequireModel(context, found.Spec.Batch.Model);
         return (grain, found);

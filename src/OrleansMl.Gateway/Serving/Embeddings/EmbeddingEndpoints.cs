@@ -94,8 +94,7 @@ internal static class EmbeddingEndpoints
         var inputs = request.ReadInputs(context.Options.MaxInstances);
         var route = await service.RouteAsync(model, reference, context);
         var signature = await signatures.GetAsync(route.Version, context.RequestAborted);
-        var input =
-            Encoders.InputOf(signature)
+        var input = Encoders.InputOf(signature)
             ?? throw new InvalidInputException(
                 $"Model {route.Version} is not an encoder. An encoder is imported with its preprocessing, and has one input and the output '{Encoders.Output}'."
             );

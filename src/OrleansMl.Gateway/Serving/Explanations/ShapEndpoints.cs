@@ -29,9 +29,8 @@ internal static class ShapEndpoints
             .WithTags("Predictions")
             .Needs(OperationAccess.Predict);
         models
-            .MapPost(
-                "/{model}/shap",
-                (string model, HttpContext context) => ExplainAsync(model, "", context)
+            .MapPost("/{model}/shap", (string model, HttpContext context) =>
+                ExplainAsync(model, "", context)
             )
             .WithName("computeModelShapValues")
             .WithSummary("Compute SHAP values of rows against a background set")

@@ -38,8 +38,7 @@ internal sealed class DatasetPredictions(
                 $"'{caller.Id}' is not allowed to read datasets. Predicting on a dataset requires a key with both read and predict permissions, such as a trainer key."
             );
 
-        var name =
-            QueryReading.Text(context.Request, "dataset")
+        var name = QueryReading.Text(context.Request, "dataset")
             ?? throw RequestException.Invalid(
                 "dataset: expected a dataset name in the query string."
             );

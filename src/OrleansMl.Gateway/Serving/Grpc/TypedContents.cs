@@ -24,8 +24,7 @@ internal static class TypedContents
         TensorMemory memory
     )
     {
-        var field =
-            FieldOf(datatype)
+        var field = FieldOf(datatype)
             ?? throw new InvalidInputException(
                 datatype is "FP16" or "BF16"
                     ? $"input '{name}': {datatype} cannot be sent in the gRPC field 'contents'; use raw_input_contents."

@@ -71,9 +71,8 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
     {
         // Python's json module writes a missing number as NaN, which is not JSON.
         var text = StringOrNaN()
-            .Replace(
-                StrictText.Decode(body, "The body"),
-                match => match.Value == "NaN" ? "null" : match.Value
+            .Replace(StrictText.Decode(body, "The body"), match =>
+                match.Value == "NaN" ? "null" : match.Value
             );
         var request = JsonNode.Parse(text, documentOptions: Strict) as JsonObject ?? [];
         if (request["params"] is not (null or JsonObject { Count: 0 }))
@@ -117,8 +116,7 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
             return;
         }
 
-        var names =
-            (columns as JsonArray)?.Select(column => column?.ToString() ?? "").ToList()
+        var names = (columns as JsonArray)?.Select(column => column?.ToString() ?? "").ToList()
             ?? throw new InvalidInputException($"{Split}.columns: expected an array of names.");
         var byPosition = IsByPosition(names);
         foreach (var (index, row) in data.Index())

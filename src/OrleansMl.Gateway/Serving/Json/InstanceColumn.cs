@@ -36,8 +36,7 @@ internal sealed class InstanceColumn
     {
         _input = input;
         _datatype = input.Signature.Datatype;
-        _size =
-            TensorElements.SizeOf(_datatype)
+        _size = TensorElements.SizeOf(_datatype)
             ?? throw new InvalidInputException(
                 $"input '{Name}': datatype {_datatype} cannot be sent as JSON."
             );

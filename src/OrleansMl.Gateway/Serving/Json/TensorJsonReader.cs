@@ -33,8 +33,7 @@ internal ref struct TensorJsonReader
         _datatype = datatype;
         _shape = shape;
         _memory = memory;
-        _size =
-            TensorElements.SizeOf(datatype)
+        _size = TensorElements.SizeOf(datatype)
             ?? throw new InvalidInputException(
                 datatype == "BF16"
                     ? $"input '{name}': datatype BF16 cannot be sent as JSON; send it as binary data, with binary_data_size."
@@ -160,8 +159,7 @@ internal ref struct TensorJsonReader
         }
         if (reader.TokenType == JsonTokenType.Null)
         {
-            _written +=
-                TensorElements.TryWriteMissing(_datatype, _target.AsSpan(_written))
+            _written += TensorElements.TryWriteMissing(_datatype, _target.AsSpan(_written))
                 ?? throw TensorElements.CreateTokenError(ref reader, _name, _datatype, _elements);
             if (_firstNull < 0)
                 _firstNull = _elements;
@@ -174,8 +172,7 @@ internal ref struct TensorJsonReader
         }
         else
         {
-            _written +=
-                TensorElements.TryWriteText(ref reader, _target.AsSpan(_written))
+            _written += TensorElements.TryWriteText(ref reader, _target.AsSpan(_written))
                 ?? throw TensorElements.CreateTokenError(ref reader, _name, _datatype, _elements);
         }
         _elements++;

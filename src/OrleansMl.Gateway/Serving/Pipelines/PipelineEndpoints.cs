@@ -116,8 +116,7 @@ internal static class PipelineEndpoints
             snapshot,
             QueryReading.Text(context.Request, "reference") ?? ""
         );
-        var record =
-            await grain.GetVersionAsync(version.Version, context.RequestAborted)
+        var record = await grain.GetVersionAsync(version.Version, context.RequestAborted)
             ?? throw new NotFoundException($"Pipeline {version} was not found.");
         var plans = context.RequestServices.GetRequiredService<PipelinePlans>();
         var warnings = await plans.ListWarningsAsync(version, context.RequestAborted);

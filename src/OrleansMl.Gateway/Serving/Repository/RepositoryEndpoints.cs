@@ -62,10 +62,8 @@ internal static class RepositoryEndpoints
             .WithName("getModelVersionConfiguration")
             .WithSummary("Get a version's configuration")
             .Produces<JsonElement>();
-        v2.MapGet(
-                "/models/stats",
-                (ServingDescription description, HttpContext context) =>
-                    StatisticsAsync("", "", description, context)
+        v2.MapGet("/models/stats", (ServingDescription description, HttpContext context) =>
+                StatisticsAsync("", "", description, context)
             )
             .Needs(Permission.Predict | Permission.Read)
             .FiltersByProject()

@@ -19,9 +19,8 @@ internal static class ForecastEndpoints
             .WithTags("Predictions")
             .Needs(OperationAccess.Predict);
         models
-            .MapPost(
-                "/{model}/forecast",
-                (string model, HttpContext context) => ForecastAsync(model, "", context)
+            .MapPost("/{model}/forecast", (string model, HttpContext context) =>
+                ForecastAsync(model, "", context)
             )
             .WithName("forecastWithModel")
             .WithSummary("Forecast the next steps of a series")

@@ -27,9 +27,8 @@ internal static class RankEndpoints
             .WithTags("Predictions")
             .Needs(OperationAccess.Predict);
         models
-            .MapPost(
-                "/{model}/rank",
-                (string model, HttpContext context) => RankAsync(model, "", context)
+            .MapPost("/{model}/rank", (string model, HttpContext context) =>
+                RankAsync(model, "", context)
             )
             .WithName("rankWithModel")
             .WithSummary("Rank a list of candidates")

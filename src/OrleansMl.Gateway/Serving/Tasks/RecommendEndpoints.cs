@@ -18,9 +18,8 @@ internal static class RecommendEndpoints
             .WithTags("Predictions")
             .Needs(OperationAccess.Predict);
         models
-            .MapPost(
-                "/{model}/recommend",
-                (string model, HttpContext context) => RecommendAsync(model, "", context)
+            .MapPost("/{model}/recommend", (string model, HttpContext context) =>
+                RecommendAsync(model, "", context)
             )
             .WithName("recommendWithModel")
             .WithSummary("Recommend items for a user or a history")

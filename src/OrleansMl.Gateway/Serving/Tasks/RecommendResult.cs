@@ -31,16 +31,14 @@ internal sealed record RecommendResult
             Version = response.Version,
             Items =
             [
-                .. response.Items.Zip(
-                    areIntegers,
-                    (each, isInteger) =>
-                        new ScoredItem
-                        {
-                            Item = isInteger
-                                ? long.Parse(each.Item, CultureInfo.InvariantCulture)
-                                : each.Item,
-                            Score = each.Score,
-                        }
+                .. response.Items.Zip(areIntegers, (each, isInteger) =>
+                    new ScoredItem
+                    {
+                        Item = isInteger
+                            ? long.Parse(each.Item, CultureInfo.InvariantCulture)
+                            : each.Item,
+                        Score = each.Score,
+                    }
                 ),
             ],
             Events = response.Events,

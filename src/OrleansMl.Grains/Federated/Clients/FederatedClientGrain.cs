@@ -230,8 +230,7 @@ internal sealed class FederatedClientGrain(
         while (_device is null)
         {
             var before = _changes;
-            var row =
-                await FindAsync(cancellationToken)
+            var row = await FindAsync(cancellationToken)
                 ?? throw new DeviceRejectedException(
                     "This device is not enrolled. Call EnrolAsync first."
                 )

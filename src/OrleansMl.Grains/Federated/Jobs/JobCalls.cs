@@ -80,15 +80,13 @@ internal sealed class JobCalls(
             return;
         }
 
-        var start =
-            spec.Model.Start
+        var start = spec.Model.Start
             ?? throw new InvalidInputException(
                 $"federated job '{job}', model.start: expected an initial model version, got none."
             );
-        _ =
-            await grains
-                .GetGrain<IModelGrain>(start.Name)
-                .GetVersionAsync(start.Version, cancellationToken)
+        _ = await grains
+            .GetGrain<IModelGrain>(start.Name)
+            .GetVersionAsync(start.Version, cancellationToken)
             ?? throw new NotFoundException($"Model version {start} was not found.");
     }
 

@@ -60,9 +60,8 @@ internal sealed class RoundCollector(
         var plan = state.Round!;
         if (!_opened)
         {
-            await CallDatabaseAsync(
-                state,
-                () => ledger.OpenAsync(job, plan.Round, plan.Leaves, cancellationToken)
+            await CallDatabaseAsync(state, () =>
+                ledger.OpenAsync(job, plan.Round, plan.Leaves, cancellationToken)
             );
             _opened = true;
             PublishOffer(state);
@@ -79,9 +78,8 @@ internal sealed class RoundCollector(
         if (!progress.IsProbeDue(state))
             return false;
 
-        await CallDatabaseAsync(
-            state,
-            () => ledger.FindSealedAsync(job, plan.Round, cancellationToken)
+        await CallDatabaseAsync(state, () =>
+            ledger.FindSealedAsync(job, plan.Round, cancellationToken)
         );
         if (plan.Plan.Secure is not null)
             for (var leaf = 0; leaf < plan.Leaves; leaf++)

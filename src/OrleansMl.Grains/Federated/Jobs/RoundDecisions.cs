@@ -150,8 +150,8 @@ internal static class RoundDecisions
                 ),
             FailedRounds = 0,
             Newest = result,
-            BoundedNote =
-                FlaggedExamples.DescribeBounded(record.Round, state.Leaves) ?? state.BoundedNote,
+            BoundedNote = FlaggedExamples.DescribeBounded(record.Round, state.Leaves)
+                ?? state.BoundedNote,
             Privacy = result.Privacy ?? state.Privacy,
             Version = record.Version ?? state.Version,
             Unversioned = record.Version is null,

@@ -34,9 +34,8 @@ internal sealed class RoundEligibility(
         }
 
         if (host.State.LabelSets is { } known && Now >= _labelsDueAt)
-            await collector.CallDatabaseAsync(
-                host.State,
-                () => AdmitLabelSetsAsync(known, cancellationToken)
+            await collector.CallDatabaseAsync(host.State, () =>
+                AdmitLabelSetsAsync(known, cancellationToken)
             );
 
         if (Now >= _countDueAt && MayLackDevices(host.State))

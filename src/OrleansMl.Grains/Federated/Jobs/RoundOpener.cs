@@ -63,8 +63,7 @@ internal sealed class RoundOpener(
             {
                 ResampledCohorts = state.ResampledCohorts + (raisesRate ? 1 : 0),
                 OpenAt = Now + StepAttempts.RetryInterval,
-                Error =
-                    shortage
+                Error = shortage
                     ?? $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {spec.Cohort.Quorum}.",
             };
         }

@@ -89,8 +89,7 @@ internal sealed partial class ModelServingGrain(
         projects.Require(Model, added);
         await scope.RequireAsync(ChangeNotes.Grant, added, cancellationToken);
 
-        var model =
-            await GrainFactory.GetGrain<IModelGrain>(Model).GetAsync(cancellationToken)
+        var model = await GrainFactory.GetGrain<IModelGrain>(Model).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{Model}' was not found.");
 
         current = _state.Current;

@@ -19,22 +19,16 @@ internal static class SimulationServiceCollectionExtensions
         services
             .AddSingleton<LocalSimulationSlots>()
             .AddSingleton<SimulationAccelerator>()
-            .AddWork<SimulationWork>(
-                SimulationTask.Kind,
-                options =>
-                {
-                    options.Slots = _ => isGateway ? ConcurrentSimulations : 0;
-                    options.WaitsForComputeSlots = true;
-                    options.ReplacesFiles = true;
-                    options.MaxIdLength = ResourceName.MaxLength - ".256".Length;
-                }
-            )
-            .AddWork<SimulationSlotWork>(
-                SimulationSlotTask.Kind,
-                options =>
-                {
-                    options.Slots = _ => 0;
-                    options.KeepFor = TimeSpan.FromDays(1);
-                }
-            );
+            .AddWork<SimulationWork>(SimulationTask.Kind, options =>
+            {
+                options.Slots = _ => isGateway ? ConcurrentSimulations : 0;
+                options.WaitsForComputeSlots = true;
+                options.ReplacesFiles = true;
+                options.MaxIdLength = ResourceName.MaxLength - ".256".Length;
+            })
+            .AddWork<SimulationSlotWork>(SimulationSlotTask.Kind, options =>
+            {
+                options.Slots = _ => 0;
+                options.KeepFor = TimeSpan.FromDays(1);
+            });
 }

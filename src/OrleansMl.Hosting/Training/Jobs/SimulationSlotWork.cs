@@ -112,8 +112,9 @@ internal sealed class SimulationSlotWork(
     {
         var id = task.Simulation.Dataset;
         var name = task.Simulation.Job;
-        var dataset =
-            await grains.GetGrain<IDatasetGrain>(id.Name).GetVersionAsync(id.Version, stop)
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(id.Name)
+            .GetVersionAsync(id.Version, stop)
             ?? throw new NotFoundException($"Dataset version {id} was not found.");
         var job = await grains.GetGrain<IFederatedJobGrain>(name).GetAsync(stop);
         var start = job?.Spec.Model.Start is { } version

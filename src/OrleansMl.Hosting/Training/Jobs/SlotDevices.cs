@@ -63,9 +63,8 @@ internal sealed class SlotDevices(
             using var weights = await TryFetchAsync(
                 assignment.IsRepeated ? assignment.Task.Base!.Sha256 : null
             );
-            var reply = _pending.GetOrAdd(
-                (assignment.Device, round),
-                _ => new(TaskCreationOptions.RunContinuationsAsynchronously)
+            var reply = _pending.GetOrAdd((assignment.Device, round), _ =>
+                new(TaskCreationOptions.RunContinuationsAsynchronously)
             );
             await channel.SendAsync(
                 new DeviceRequested(

@@ -48,8 +48,7 @@ public sealed class CodeSearchWork(
         ArgumentNullException.ThrowIfNull(work);
 
         var document = work.Document;
-        var state =
-            work.Checkpoint
+        var state = work.Checkpoint
             ?? new CodeSearchState
             {
                 Metric = document.Metric,

@@ -111,8 +111,7 @@ internal sealed class CodeTrials(
             .Deserialize<CodeResult>(task.Result!, ContractsJson.Options)!
             .Results;
         var written = results.GetValueOrDefault(document.Metric);
-        var score =
-            metric.Latest?.Value
+        var score = metric.Latest?.Value
             ?? (written.ValueKind is JsonValueKind.Number ? written.GetDouble() : null);
         if (score is not { } value)
         {

@@ -41,10 +41,9 @@ public sealed class ForecastComparer(
             && other.Name == dataset.Id.Name
             && other.Version > dataset.Id.Version
         )
-            dataset =
-                await grains
-                    .GetGrain<IDatasetGrain>(other.Name)
-                    .GetVersionAsync(other.Version, cancellationToken)
+            dataset = await grains
+                .GetGrain<IDatasetGrain>(other.Name)
+                .GetVersionAsync(other.Version, cancellationToken)
                 ?? dataset;
 
         comparer.PrepareSlices(document, dataset)?.Dispose();

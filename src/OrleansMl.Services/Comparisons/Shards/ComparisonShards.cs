@@ -32,10 +32,9 @@ internal sealed class ComparisonShards(
                     .GetVersionAsync(id.Version, cancellationToken)
                     ?? throw new NotFoundException($"Model version {id} was not found.")
             );
-        var dataset =
-            await grains
-                .GetGrain<IDatasetGrain>(job.Dataset.Name)
-                .GetVersionAsync(job.Dataset.Version, cancellationToken)
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(job.Dataset.Name)
+            .GetVersionAsync(job.Dataset.Version, cancellationToken)
             ?? throw new NotFoundException($"Dataset version {job.Dataset} no longer exists.");
 
         var model = $"{job.Models[0]}";

@@ -149,9 +149,8 @@ public sealed class DatasetRows(
                 position,
                 DatasetSplits.Names[batch.Splits[row]],
                 [
-                    .. columns.Zip(
-                        batch.Columns,
-                        (column, values) => ShownCell.Of(column, values, row)
+                    .. columns.Zip(batch.Columns, (column, values) =>
+                        ShownCell.Of(column, values, row)
                     ),
                 ]
             );

@@ -38,9 +38,11 @@ internal sealed class PartShards(IPartImporter importer, ILocalArtifacts artifac
                         await artifacts.AcquireAsync(file.Content!.Value, cancellationToken)
                     );
 
-                var files = shard.Zip(
-                    leases,
-                    (file, lease) => file.File with { Path = lease.Path }
+                var files = shard.Zip(leases, (file, lease) =>
+                    file.File with
+                    {
+                        Path = lease.Path,
+                    }
                 );
                 return new(
                     await importer.ReadPartAsync(

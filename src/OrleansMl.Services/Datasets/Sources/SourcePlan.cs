@@ -123,8 +123,7 @@ internal sealed record SourcePlan(
     private static DatasetSource ResolveSource(ImportSpec import, DatasetSync? last)
     {
         var name = import.Dataset;
-        var source =
-            import.Source
+        var source = import.Source
             ?? last?.From
             ?? throw new InvalidInputException(
                 $"Dataset '{name}' has no source to sync with. Specify a connection, and either a query with a cursor or a prefix."
@@ -186,10 +185,7 @@ internal sealed record SourcePlan(
             return given;
 
         // Other rows may have other columns, but losing a split by time or group would leak data into the test split.
-        given = given with
-        {
-            Splits = given.Splits ?? remembered.Splits,
-        };
+        given = given with { Splits = given.Splits ?? remembered.Splits };
         if ((source.Query?.Trim(), source.Prefix) != (last.From.Query?.Trim(), last.From.Prefix))
             return given;
 
@@ -199,13 +195,9 @@ internal sealed record SourcePlan(
             Table = Merge(given.Table, remembered.Table),
             ClassNames = given.ClassNames ?? remembered.ClassNames,
             SkipBadImages = given.SkipBadImages || remembered.SkipBadImages,
-            ColumnKinds =
-                given
-                    .ColumnKinds?.UnionBy(
-                        remembered.ColumnKinds ?? given.ColumnKinds,
-                        kind => kind.Key
-                    )
-                    .ToDictionary()
+            ColumnKinds = given
+                .ColumnKinds?.UnionBy(remembered.ColumnKinds ?? given.ColumnKinds, kind => kind.Key)
+                .ToDictionary()
                 ?? remembered.ColumnKinds,
         };
     }

@@ -57,13 +57,11 @@ internal sealed class ClusterScan(
 
     /// <summary>Returns the summaries of the runs, jobs or tasks that have not ended.</summary>
     public Task<IReadOnlyList<T>> ReadActiveAsync<T>(string kind) =>
-        OnceAsync(
-            kind,
-            () =>
-                catalog.ReadAllAsync<T>(
-                    new(kind, ["Queued", "Preparing", "Running", "Paused", "Registering"]),
-                    Token
-                )
+        OnceAsync(kind, () =>
+            catalog.ReadAllAsync<T>(
+                new(kind, ["Queued", "Preparing", "Running", "Paused", "Registering"]),
+                Token
+            )
         );
 
     /// <summary>Lists the rows of a catalog kind as resources that never expire.</summary>
@@ -76,10 +74,8 @@ internal sealed class ClusterScan(
     /// <summary>Lists the tasks that are deleted with a model or dataset, or with one version.</summary>
     public async Task<IEnumerable<ResourceRef>> FindTasksAsync(ResourceRef subject)
     {
-        var tasks = await OnceAsync(
-            "subjects",
-            async () =>
-                (await ReadAsync<WorkSummary>(CatalogKinds.Work)).ToLookup(task => task.Subject)
+        var tasks = await OnceAsync("subjects", async () =>
+            (await ReadAsync<WorkSummary>(CatalogKinds.Work)).ToLookup(task => task.Subject)
         );
         return tasks[subject.Name]
             .Where(task => kinds.TraitsOf(task.Kind).DeletedWith == subject.Kind)

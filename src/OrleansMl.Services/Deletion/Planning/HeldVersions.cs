@@ -14,31 +14,29 @@ internal sealed class HeldVersions(
 )
 {
     public Task<List<int>> ListAsync(ResourceUsage usage, ClusterScan scan) =>
-        scan.OnceAsync<List<int>>(
-            $"held {usage.User.Description} {usage.Target}",
-            async () =>
-                usage.Definition switch
-                {
-                    ConsumerGroupSnapshot { Learner: not null } learner =>
-                    [
-                        .. from needed in await learners.ListNeededAsync(learner, scan.Token)
-                        where needed.Name == usage.Name
-                        select needed.Version,
-                    ],
-                    ConsumerGroupSnapshot group => await subscriptions.FindCurrentAsync(
-                        group,
-                        scan.Token
-                    )
-                        is { Stays: true } choice
-                        ? [choice.Used]
-                        : [],
-                    ModelVersionSnapshot pipeline => await ListStepsAsync(
-                        usage,
-                        pipeline.Id,
-                        scan.Token
-                    ),
-                    _ => [],
-                }
+        scan.OnceAsync<List<int>>($"held {usage.User.Description} {usage.Target}", async () =>
+            usage.Definition switch
+            {
+                ConsumerGroupSnapshot { Learner: not null } learner =>
+                [
+                    .. from needed in await learners.ListNeededAsync(learner, scan.Token)
+                    where needed.Name == usage.Name
+                    select needed.Version,
+                ],
+                ConsumerGroupSnapshot group => await subscriptions.FindCurrentAsync(
+                    group,
+                    scan.Token
+                )
+                    is { Stays: true } choice
+                    ? [choice.Used]
+                    : [],
+                ModelVersionSnapshot pipeline => await ListStepsAsync(
+                    usage,
+                    pipeline.Id,
+                    scan.Token
+                ),
+                _ => [],
+            }
         );
 
     private async Task<List<int>> ListStepsAsync(

@@ -77,12 +77,10 @@ internal sealed class ResourceUsers(
     {
         var kind = ResourceRefs.AccessKinds[resource.Kind];
         var name = resource.Whole().Name;
-        var usages = await scan.OnceAsync(
-            "usages",
-            async () =>
-                (await ListPipelinesAsync(scan).ToListAsync(scan.Token))
-                    .Concat(await ListOthersAsync(scan))
-                    .ToLookup(usage => usage.Name)
+        var usages = await scan.OnceAsync("usages", async () =>
+            (await ListPipelinesAsync(scan).ToListAsync(scan.Token))
+                .Concat(await ListOthersAsync(scan))
+                .ToLookup(usage => usage.Name)
         );
 
         return from usage in usages[name]
@@ -95,24 +93,21 @@ internal sealed class ResourceUsers(
 
     /// <summary>Lists the versions that a model's traffic policy sends requests to.</summary>
     public Task<List<int>> ListRoutedAsync(ModelSnapshot model, ClusterScan scan) =>
-        scan.OnceAsync<List<int>>(
-            $"routed {model.Name}",
-            async () =>
-            {
-                var serving = await grains
-                    .GetGrain<IModelServingGrain>(model.Name)
-                    .GetAsync(scan.Token);
-                if (serving.Policy.Traffic is null)
-                    return [];
+        scan.OnceAsync<List<int>>($"routed {model.Name}", async () =>
+        {
+            var serving = await grains
+                .GetGrain<IModelServingGrain>(model.Name)
+                .GetAsync(scan.Token);
+            if (serving.Policy.Traffic is null)
+                return [];
 
-                var routing = await grains
-                    .GetGrain<IModelTrafficGrain>(model.Name)
-                    .GetRoutingAsync(scan.Token);
-                return TrafficPlan.Create(model, routing) is { } plan
-                    ? [.. plan.Versions, plan.Shadow ?? 0]
-                    : [];
-            }
-        );
+            var routing = await grains
+                .GetGrain<IModelTrafficGrain>(model.Name)
+                .GetRoutingAsync(scan.Token);
+            return TrafficPlan.Create(model, routing) is { } plan
+                ? [.. plan.Versions, plan.Shadow ?? 0]
+                : [];
+        });
 
     /// <summary>Lists the models whose drift monitoring has a dataset version as its reference.</summary>
     public async Task<IEnumerable<string>> ListMonitoringAsync(
@@ -121,9 +116,8 @@ internal sealed class ResourceUsers(
     )
     {
         // Calling the grains instead would activate one for every model.
-        var policies = await scan.OnceAsync(
-            "policies",
-            () => states.ListAsync<StoredPolicy>("model-serving", scan.Token)
+        var policies = await scan.OnceAsync("policies", () =>
+            states.ListAsync<StoredPolicy>("model-serving", scan.Token)
         );
         var monitoring = policies
             .Where(model => $"{model.State.Policy.Watch?.Reference}" == version.Name)
@@ -142,9 +136,8 @@ internal sealed class ResourceUsers(
     public async Task<bool> IsActiveAsync(ResourceRef version, ClusterScan scan)
     {
         var whole = version.Whole();
-        var model = await scan.OnceAsync(
-            whole.Name,
-            () => grains.GetGrain<IModelGrain>(whole.Name).GetAsync(scan.Token)
+        var model = await scan.OnceAsync(whole.Name, () =>
+            grains.GetGrain<IModelGrain>(whole.Name).GetAsync(scan.Token)
         );
         if (version.Version() is not { } number || model?.HasVersion(number) != true)
             return false;
@@ -162,16 +155,14 @@ internal sealed class ResourceUsers(
     }
 
     private Task<List<ResourceUsage>> ListOthersAsync(ClusterScan scan) =>
-        scan.OnceAsync(
-            "others",
-            () =>
-                ListViewsAsync(scan)
-                    .Concat(ListAutomationAsync(scan))
-                    .Concat(ListDocumentsAsync(scan))
-                    .Concat(ListJobsAsync(scan))
-                    .Concat(ListTasksAsync(scan))
-                    .ToListAsync(scan.Token)
-                    .AsTask()
+        scan.OnceAsync("others", () =>
+            ListViewsAsync(scan)
+                .Concat(ListAutomationAsync(scan))
+                .Concat(ListDocumentsAsync(scan))
+                .Concat(ListJobsAsync(scan))
+                .Concat(ListTasksAsync(scan))
+                .ToListAsync(scan.Token)
+                .AsTask()
         );
 
     // Only a pipeline's active versions block a deletion, but retention must not break any, even in the trash.

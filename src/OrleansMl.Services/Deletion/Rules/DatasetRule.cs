@@ -99,9 +99,8 @@ internal sealed class DatasetRule(
             [
                 .. await FindDependentsAsync(resource, holds, scan),
                 .. (
-                    await scan.OnceAsync(
-                        $"forecasts of {dataset.Name}",
-                        () => ListForecastsAsync(dataset, scan)
+                    await scan.OnceAsync($"forecasts of {dataset.Name}", () =>
+                        ListForecastsAsync(dataset, scan)
                     )
                 )[version],
                 .. description.Dependents,
@@ -165,8 +164,7 @@ internal sealed class DatasetRule(
         foreach (var version in (await GetAsync(resource, scan))?.Versions ?? [])
         {
             // The lineage is much smaller than the manifest, but it may not be indexed yet.
-            var createdAt =
-                (await stubs.FindAsync(NodeOf(resource.At(version)), scan.Token))?.At
+            var createdAt = (await stubs.FindAsync(NodeOf(resource.At(version)), scan.Token))?.At
                 ?? (await GrainOf(resource).GetPublicVersionAsync(version, scan.Token))?.CreatedAt;
             if (createdAt is { } at)
                 listed.Add(new(resource.At(version), at, resource.Name, resource));

@@ -80,14 +80,11 @@ internal sealed class ModelCleanup(
 
         // A loaded version keeps its file from being collected.
         await push.SendUnloadedAsync(version);
-        await ModelResidency.CollectResponsesAsync(
-            silos,
-            async silo =>
-            {
-                await silo.UnloadAsync(version, cancellationToken);
-                return true;
-            }
-        );
+        await ModelResidency.CollectResponsesAsync(silos, async silo =>
+        {
+            await silo.UnloadAsync(version, cancellationToken);
+            return true;
+        });
     }
 
     /// <summary>Removes the policies and history of a model that has no versions left.</summary>

@@ -70,9 +70,8 @@ internal sealed class ModelRule(
         ClusterScan scan
     )
     {
-        var model = await scan.OnceAsync(
-            resource.Whole().Name,
-            () => GrainOf(resource).GetAsync(scan.Token)
+        var model = await scan.OnceAsync(resource.Whole().Name, () =>
+            GrainOf(resource).GetAsync(scan.Token)
         );
         if (resource.Version() is { } version)
             return model?.HasVersion(version) == true
@@ -238,9 +237,8 @@ internal sealed class ModelRule(
         int version,
         ClusterScan scan
     ) =>
-        from setting in await scan.OnceAsync(
-            model.Name,
-            () => Grains.GetGrain<IModelDevicesGrain>(model.Name).GetAsync(scan.Token)
+        from setting in await scan.OnceAsync(model.Name, () =>
+            Grains.GetGrain<IModelDevicesGrain>(model.Name).GetAsync(scan.Token)
         )
         where setting.Value.FindCanary(model, setting.Key) == version
         select new Dependent($"the staged rollout to the devices of '{model.Name}@{setting.Key}'");
@@ -298,9 +296,8 @@ internal sealed class ModelRule(
         ResourceRef resource,
         ClusterScan scan
     ) =>
-        scan.OnceAsync(
-            resource.Whole().Name,
-            () => registry.ListVersionsAsync([resource.Whole().Name], scan.Token)
+        scan.OnceAsync(resource.Whole().Name, () =>
+            registry.ListVersionsAsync([resource.Whole().Name], scan.Token)
         );
 
     /// <summary>Returns the version that a reference leads to; 0 for an alias that is not set.</summary>

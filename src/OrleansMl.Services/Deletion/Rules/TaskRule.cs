@@ -109,15 +109,13 @@ internal sealed class TaskRule(IGrainFactory grains, WorkKinds kinds, TimeProvid
         var exists =
             version.Kind == DeletionKinds.Model
                 ? (
-                    await scan.OnceAsync(
-                        name,
-                        () => Grains.GetGrain<IModelGrain>(name).GetAsync(scan.Token)
+                    await scan.OnceAsync(name, () =>
+                        Grains.GetGrain<IModelGrain>(name).GetAsync(scan.Token)
                     )
                 )?.HasVersion(number)
                 : (
-                    await scan.OnceAsync(
-                        name,
-                        () => Grains.GetGrain<IDatasetGrain>(name).GetAsync(scan.Token)
+                    await scan.OnceAsync(name, () =>
+                        Grains.GetGrain<IDatasetGrain>(name).GetAsync(scan.Token)
                     )
                 )?.Versions.Contains(number);
         return exists == true ? [new(version) { IsBlocking = false, Retains = true }] : [];

@@ -190,22 +190,20 @@ internal sealed class DatasetErasure(
         var detail =
             string.Join(", ", found)
             + (columns.Count > 0 ? $" (found in {string.Join(", ", columns)})" : "");
-        await attempt.EraseAsync(
-            new(DeletionKinds.Dataset, $"{version.Id}", detail),
-            () =>
-                rows == version.Rows
-                    ? deletions.DeleteAsync(
-                        new(DeletionKinds.Dataset, $"{version.Id}"),
-                        new() { Force = true, Purge = true },
-                        attempt.State.Receipt.RequestedBy,
-                        cancellationToken
-                    )
-                    : RewriteAsync(
-                        rows > 0 ? redacted with { ErasedBy = attempt.Record.Id } : redacted,
-                        attempt.Values,
-                        positions,
-                        cancellationToken
-                    )
+        await attempt.EraseAsync(new(DeletionKinds.Dataset, $"{version.Id}", detail), () =>
+            rows == version.Rows
+                ? deletions.DeleteAsync(
+                    new(DeletionKinds.Dataset, $"{version.Id}"),
+                    new() { Force = true, Purge = true },
+                    attempt.State.Receipt.RequestedBy,
+                    cancellationToken
+                )
+                : RewriteAsync(
+                    rows > 0 ? redacted with { ErasedBy = attempt.Record.Id } : redacted,
+                    attempt.Values,
+                    positions,
+                    cancellationToken
+                )
         );
     }
 

@@ -47,13 +47,12 @@ internal sealed class AffectedModels(
         foreach (var version in versions.OrderBy(version => version.CreatedAt))
         {
             mentions.RunsOfModels.Add($"{version.Lineage.Run}");
-            var reason =
-                FindReason(
-                    attempt,
-                    mentions,
-                    version,
-                    runs.GetValueOrDefault($"{version.Lineage.Run}")
-                )
+            var reason = FindReason(
+                attempt,
+                mentions,
+                version,
+                runs.GetValueOrDefault($"{version.Lineage.Run}")
+            )
                 // Retraining can reproduce a file, if only test rows were erased. That is no copy.
                 ?? (version.Lineage.Run is null ? copies.GetValueOrDefault(version.Onnx) : null)
                 ?? attempt.EarlierModels.GetValueOrDefault($"{version.Id}")?.Reason

@@ -38,20 +38,14 @@ internal sealed class ModelReplacement(
         {
             await attempt.ReportProgressAsync(done, versions.Count, "models to replace");
             await attempt.SaveAsync();
-            await TryAsync(
-                attempt,
-                version,
-                "not replaced",
-                () => ReplaceAsync(attempt, version, cancellationToken)
+            await TryAsync(attempt, version, "not replaced", () =>
+                ReplaceAsync(attempt, version, cancellationToken)
             );
         }
 
         foreach (var version in attempt.State.DeleteModels ? Enumerable.Reverse(versions) : [])
-            await TryAsync(
-                attempt,
-                version,
-                "not deleted",
-                () => DeleteAsync(attempt, version, cancellationToken)
+            await TryAsync(attempt, version, "not deleted", () =>
+                DeleteAsync(attempt, version, cancellationToken)
             );
     }
 

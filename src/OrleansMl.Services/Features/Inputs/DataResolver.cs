@@ -117,8 +117,8 @@ public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = nul
     {
         ArgumentNullException.ThrowIfNull(config);
         return await grains
-                .GetGrain<IDatasetGrain>(config.Dataset.Name)
-                .DescribeVersionAsync(config.Dataset.Version, cancellationToken)
+            .GetGrain<IDatasetGrain>(config.Dataset.Name)
+            .DescribeVersionAsync(config.Dataset.Version, cancellationToken)
             ?? throw new NotFoundException(
                 $"Dataset {config.Dataset}, named in the configuration, was not found. Import it first."
             );

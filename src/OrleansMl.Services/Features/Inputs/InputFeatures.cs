@@ -120,8 +120,7 @@ internal sealed class InputFeatures(
         if (_callers.TryGetValue(signature, out var known))
             return known;
 
-        var record =
-            await registry.FindVersionAsync(version, cancellationToken)
+        var record = await registry.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
         var requirement = await resolver.GetRequirementAsync(record, cancellationToken);
 
@@ -159,8 +158,7 @@ internal sealed class InputFeatures(
         {
             var input = ModelFeatureView.AsSent(declared, asked, inputs[0].Feature!);
             var own = signature.Inputs.FirstOrDefault(other => ColumnOf(other) == ColumnOf(input));
-            var tensor =
-                tensors.GetValueOrDefault(input.Name)
+            var tensor = tensors.GetValueOrDefault(input.Name)
                 ?? (own is null ? null : tensors.GetValueOrDefault(own.Name))
                 ?? tensors.GetValueOrDefault(ColumnOf(input))
                 ?? throw new InvalidInputException(

@@ -53,9 +53,8 @@ internal static class MissingElements
                     double.IsNaN
                 );
             case "INT64":
-                return Array.ConvertAll(
-                    MemoryMarshal.Cast<byte, long>(data).ToArray(),
-                    value => value == long.MinValue
+                return Array.ConvertAll(MemoryMarshal.Cast<byte, long>(data).ToArray(), value =>
+                    value == long.MinValue
                 );
             case TensorDatatypes.Bytes:
                 List<bool> texts = [];

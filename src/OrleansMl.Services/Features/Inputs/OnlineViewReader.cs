@@ -18,12 +18,10 @@ internal sealed class OnlineViewReader(FeatureStore store, IReadOnlyList<Feature
     )
     {
         int[] requested = [.. features.Select(feature => view.View.PlaceOf(feature.Name))];
-        var found = Array.ConvertAll(
-            requested,
-            place =>
-                view.View.Features[place] is { Kind: ColumnKind.Text } text
-                    ? ColumnSink.Allocate(view.View.ColumnOf(text.Name), rows.Count)
-                    : ColumnBatch.Of(view.View.Features[place].Kind, rows.Count)
+        var found = Array.ConvertAll(requested, place =>
+            view.View.Features[place] is { Kind: ColumnKind.Text } text
+                ? ColumnSink.Allocate(view.View.ColumnOf(text.Name), rows.Count)
+                : ColumnBatch.Of(view.View.Features[place].Kind, rows.Count)
         );
         var sink = new ColumnSink(found);
         var key = new string?[rows.Keys.Count];

@@ -77,10 +77,7 @@ internal sealed class TableJoin : IFeatureJoin
     private static string?[] Texts(DatasetColumn key, ColumnBatch values, int rows)
     {
         // A key is spelled true or false, whichever words its table uses.
-        var plain = key with
-        {
-            TruthWords = [],
-        };
+        var plain = key with { TruthWords = [] };
         var texts = new string?[rows];
         for (var row = 0; row < rows; row++)
             texts[row] = FeatureCells.TextOf(plain, values, row);
@@ -92,9 +89,8 @@ internal sealed class TableJoin : IFeatureJoin
             .. Keys.Select(key =>
                 LookupKeys.ToTensor(
                     key.Key + LookupKeys.Suffix,
-                    Array.ConvertAll(
-                        rows,
-                        row => FeatureCells.TextOf(Read[key.Value], columns[key.Value], row)
+                    Array.ConvertAll(rows, row =>
+                        FeatureCells.TextOf(Read[key.Value], columns[key.Value], row)
                     )
                 )
             ),
@@ -111,10 +107,8 @@ internal sealed class TableJoin : IFeatureJoin
         ];
         var summary = MissingFeatures.Count(
             rows.Length,
-            Features.Zip(
-                joined,
-                (feature, values) =>
-                    (feature.Name, (Func<int, bool>)(i => FeatureCells.IsMissing(values, rows[i])))
+            Features.Zip(joined, (feature, values) =>
+                (feature.Name, (Func<int, bool>)(i => FeatureCells.IsMissing(values, rows[i])))
             )
         ) with
         {

@@ -56,10 +56,8 @@ internal sealed class JoinPlanner(ShardJobs jobs, IDatasetReader reader, ILocalA
                 ]
             ),
             [
-                .. rows.Shards.Zip(
-                    times,
-                    (shard, read) =>
-                        new ShardInput<DatasetShard>(shard, KeyOf(shard, read), shard.Rows)
+                .. rows.Shards.Zip(times, (shard, read) =>
+                    new ShardInput<DatasetShard>(shard, KeyOf(shard, read), shard.Rows)
                 ),
             ]
         )

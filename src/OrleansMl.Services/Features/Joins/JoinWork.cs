@@ -25,10 +25,9 @@ internal sealed class JoinWork(
         CancellationToken cancellationToken
     )
     {
-        var rows =
-            await grains
-                .GetGrain<IDatasetGrain>(job.Rows.Name)
-                .GetVersionAsync(job.Rows.Version, cancellationToken)
+        var rows = await grains
+            .GetGrain<IDatasetGrain>(job.Rows.Name)
+            .GetVersionAsync(job.Rows.Version, cancellationToken)
             ?? throw new NotFoundException($"Dataset {job.Rows} was deleted.");
         List<JoinedView> joined = [];
         try

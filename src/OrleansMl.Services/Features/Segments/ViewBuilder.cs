@@ -107,9 +107,8 @@ public sealed class ViewBuilder(ShardJobs jobs, FeatureViews views, ViewFiles fi
                 parts.Sum(part => part.Corrected) + links.Sum(link => link.Overlap.Corrected),
             SameTime = parts.Sum(part => part.SameTime) + links.Sum(link => link.Overlap.SameTime),
         };
-        var skipped = segments.Aggregate(
-            new SkippedRows(),
-            (sum, segment) => sum.Add(segment.Skipped)
+        var skipped = segments.Aggregate(new SkippedRows(), (sum, segment) =>
+            sum.Add(segment.Skipped)
         );
         return new StoredView(
             [

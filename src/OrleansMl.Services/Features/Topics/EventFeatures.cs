@@ -75,10 +75,8 @@ public sealed class EventFeatures
 
         return
         [
-            .. rows.Zip(
-                events,
-                (row, logged) =>
-                    row?.ToJsonString() ?? Encoding.UTF8.GetString(logged.Message.Data.Span)
+            .. rows.Zip(events, (row, logged) =>
+                row?.ToJsonString() ?? Encoding.UTF8.GetString(logged.Message.Data.Span)
             ),
         ];
     }

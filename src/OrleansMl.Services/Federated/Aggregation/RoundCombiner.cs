@@ -44,15 +44,12 @@ public static class RoundCombiner
         else if (strategy.NeedsAllWeights)
             AddUp(input, strategy, noise, files, step, (0, (int)input.Layout.Elements));
         else
-            workers.ForEach(
-                RoundWindow.Count(input.Layout.Elements),
-                window =>
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    var place = RoundWindow.At(window, input.Layout.Elements);
-                    AddUp(input, strategy, noise, files, step, place);
-                }
-            );
+            workers.ForEach(RoundWindow.Count(input.Layout.Elements), window =>
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                var place = RoundWindow.At(window, input.Layout.Elements);
+                AddUp(input, strategy, noise, files, step, place);
+            });
         return new CombinedWeights(files.Base, files.State, step.Norm());
     }
 

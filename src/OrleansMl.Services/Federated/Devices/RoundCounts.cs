@@ -39,23 +39,17 @@ internal sealed class RoundCounts : IStepCounts, IDisposable
     public void RecordTransfer(string job, int round, long device, long down, long up)
     {
         _notes.RecordTransfer(device, down, up);
-        Change(
-            job,
-            round,
-            counters =>
-            {
-                counters.BytesDown += down;
-                counters.BytesUp += up;
-            }
-        );
+        Change(job, round, counters =>
+        {
+            counters.BytesDown += down;
+            counters.BytesUp += up;
+        });
     }
 
     /// <inheritdoc/>
     public void Declined(string job, int round, string requirement) =>
-        Change(
-            job,
-            round,
-            counters => Add(counters.Declined, ReportedNames.Choose(requirement, counters.Declined))
+        Change(job, round, counters =>
+            Add(counters.Declined, ReportedNames.Choose(requirement, counters.Declined))
         );
 
     /// <summary>Counts a rejected update.</summary>

@@ -60,8 +60,7 @@ internal sealed class DeviceComparisons(
                     version.Name == spec.Model.RegisterAs && version.Version == served.Champion,
             };
             var isUnchanged = previous is null ? alias is null : previous.Version == version;
-            var file =
-                (isUnchanged ? start.Scoring!.Compared : null)
+            var file = (isUnchanged ? start.Scoring!.Compared : null)
                 ?? await weights.FindAsync(start, version, cancellationToken)
                 ?? await PollBuildAsync(spec, start, version);
             return file is null ? null : new(comparison, file);

@@ -141,11 +141,7 @@ internal sealed class ReferenceScores(
                 _cached.Clear();
 
             // Every round's record repeats these scores.
-            scores = scores with
-            {
-                ConfusionMatrix = [],
-                Labels = [],
-            };
+            scores = scores with { ConfusionMatrix = [], Labels = [] };
             _cached[key] = scores;
             return scores;
         }

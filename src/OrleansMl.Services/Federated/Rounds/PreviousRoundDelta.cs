@@ -72,8 +72,7 @@ internal sealed class PreviousRoundDelta : IDisposable
         foreach (var (tensor, first, count) in _layout.Pieces(offset, into.Length))
         {
             var name = _layout.Tensors[tensor].Name;
-            var entry =
-                source.Find(name)
+            var entry = source.Find(name)
                 ?? throw new InvalidDataException(
                     $"The tensor '{name}' is missing from the weights file of a federated round."
                 );

@@ -103,18 +103,15 @@ internal sealed class RoundEvaluation(
             throw new InvalidInputException(
                 "evaluation.dataset: this cluster does not support server-side evaluation. Remove 'evaluation.dataset'. To evaluate on devices instead, set 'devices_every'."
             );
-        var id =
-            central.Dataset
+        var id = central.Dataset
             ?? throw new InvalidInputException("The job's evaluation does not specify a dataset.");
-        var plan =
-            await starts.FindPlanAsync(start, cancellationToken)
+        var plan = await starts.FindPlanAsync(start, cancellationToken)
             ?? throw new InvalidInputException(
                 $"{start.Id} cannot be evaluated: it is an ensemble, or its training configuration or dataset is not available."
             );
-        var dataset =
-            await grains
-                .GetGrain<IDatasetGrain>(id.Name)
-                .GetVersionAsync(id.Version, cancellationToken)
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(id.Name)
+            .GetVersionAsync(id.Version, cancellationToken)
             ?? throw new InvalidInputException($"Dataset version {id} was not found.");
         return (evaluator, plan, dataset);
     }

@@ -36,10 +36,7 @@ internal sealed class RoundFinalizer(
             new RoundBrief
             {
                 // A version has the model's tensors, whatever the round's updates hold.
-                Plan = round with
-                {
-                    Plan = round.Plan with { Measure = null },
-                },
+                Plan = round with { Plan = round.Plan with { Measure = null } },
                 Spec = request.Spec,
                 Oldest = round.Round,
             }
@@ -67,8 +64,7 @@ internal sealed class RoundFinalizer(
                 ? null
                 : (await files.PutAsync(made.State, cancellationToken)).Id,
             UpdateNorm = made.UpdateNorm,
-            ClipNorm =
-                privacy?.NextClip(LeafTotals.CountUnclipped(request.Leaves), updates)
+            ClipNorm = privacy?.NextClip(LeafTotals.CountUnclipped(request.Leaves), updates)
                 ?? round.ClipNorm,
             // Exact means would leak what the noise protects.
             DeviceMetrics = privacy is { IsCentral: true }

@@ -25,47 +25,39 @@ internal sealed partial class RoundWork(
     private bool _stopped;
 
     public void Prepare(PreparationSpec request) =>
-        Start(
-            request.Job,
-            0,
-            async (job, cancellationToken) =>
+        Start(request.Job, 0, async (job, cancellationToken) =>
+        {
+            try
             {
-                try
-                {
-                    var model = await preparation.PrepareAsync(request, cancellationToken);
-                    await job.PreparedAsync(model, cancellationToken);
-                }
-                catch (OperationCanceledException)
-                    when (cancellationToken.IsCancellationRequested && !Volatile.Read(ref _stopped))
-                {
-                    // The job was cancelled. If only this silo stops, the task continues for the job's next activation.
-                    await graphs.CancelAsync(request.Spec);
-                    throw;
-                }
+                var model = await preparation.PrepareAsync(request, cancellationToken);
+                await job.PreparedAsync(model, cancellationToken);
             }
-        );
+            catch (OperationCanceledException)
+                when (cancellationToken.IsCancellationRequested && !Volatile.Read(ref _stopped))
+            {
+                // The job was cancelled. If only this silo stops, the task continues for the job's next activation.
+                await graphs.CancelAsync(request.Spec);
+                throw;
+            }
+        });
 
     public void Combine(CombineRound request) =>
-        Start(
-            request.Round.Job,
-            request.Round.Round,
-            async (job, cancellationToken) =>
+        Start(request.Round.Job, request.Round.Round, async (job, cancellationToken) =>
+        {
+            // The round's updates are already acknowledged, so it waits for a corrected deployment instead of failing.
+            if (request.Made is null && strategies.IsMissing(request.Spec.Strategy))
             {
-                // The round's updates are already acknowledged, so it waits for a corrected deployment instead of failing.
-                if (request.Made is null && strategies.IsMissing(request.Spec.Strategy))
-                {
-                    await job.ReportWaitingAsync(
-                        request.Round.Round,
-                        $"The strategy '{request.Spec.Strategy.Name}' is not registered on the silo that coordinates the job. Every silo must add it with AddOrleansMlStrategy."
-                    );
-                    return;
-                }
-
-                var result = await ending.CombineAsync(request, cancellationToken);
-                result = await references.AddAsync(result, request, cancellationToken);
-                await job.CombinedAsync(request.Round.Round, result, cancellationToken);
+                await job.ReportWaitingAsync(
+                    request.Round.Round,
+                    $"The strategy '{request.Spec.Strategy.Name}' is not registered on the silo that coordinates the job. Every silo must add it with AddOrleansMlStrategy."
+                );
+                return;
             }
-        );
+
+            var result = await ending.CombineAsync(request, cancellationToken);
+            result = await references.AddAsync(result, request, cancellationToken);
+            await job.CombinedAsync(request.Round.Round, result, cancellationToken);
+        });
 
     public void Abandon(string job)
     {

@@ -76,8 +76,7 @@ internal sealed class SimulatedCheckIns(
         }
 
         // A silo that has just started knows only the open round.
-        var newest =
-            selector.Find(job, position.Round)
+        var newest = selector.Find(job, position.Round)
             ?? await selector.WaitForRoundAsync(job, position.Round, cancellationToken);
         var cohort = Choose(newest, cancellationToken).ToArray();
         foreach (

@@ -266,18 +266,14 @@ internal sealed class SimulationWork(
         FederatedJobSnapshot? job = null;
         while (job is null || job.Phase < phase)
         {
-            job =
-                await GrainRetry.CallAsync(
-                    () =>
-                        job is null
-                            ? grain.GetAsync(cancellationToken)
-                            : grain.WaitAsync(job.Revision, cancellationToken),
-                    time,
-                    cancellationToken
-                )
-                ?? throw new NotFoundException(
-                    $"Federated job '{work.Document.Job}' was not found."
-                );
+            job = await GrainRetry.CallAsync(
+                () =>
+                    job is null
+                        ? grain.GetAsync(cancellationToken)
+                        : grain.WaitAsync(job.Revision, cancellationToken),
+                time,
+                cancellationToken
+            ) ?? throw new NotFoundException($"Federated job '{work.Document.Job}' was not found.");
             slots.SetPreparing(job.Phase is FederatedJobPhase.Preparing);
             await work.ReportAsync(
                 new WorkProgress

@@ -142,10 +142,8 @@ internal sealed class SlotQueue(TimeProvider time)
     {
         while (_waiting.Count > 0 && FindSlot(_waiting[0].WaitsForPeers) is { } slot)
         {
-            var cached = _waiting.FindIndex(
-                0,
-                Math.Min(Lookahead, _waiting.Count),
-                each => _lastSlots.GetValueOrDefault(each.Device) == slot
+            var cached = _waiting.FindIndex(0, Math.Min(Lookahead, _waiting.Count), each =>
+                _lastSlots.GetValueOrDefault(each.Device) == slot
             );
             var waiter = _waiting[Math.Max(0, cached)];
             _waiting.RemoveAt(Math.Max(0, cached));

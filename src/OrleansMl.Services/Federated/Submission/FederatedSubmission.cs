@@ -182,8 +182,7 @@ public sealed class FederatedSubmission(
         if (reference is not { } start)
             return null;
         require(start.Model);
-        var model =
-            await grains.GetGrain<IModelGrain>(start.Model).GetAsync(cancellationToken)
+        var model = await grains.GetGrain<IModelGrain>(start.Model).GetAsync(cancellationToken)
             ?? throw new NotFoundException(
                 $"Model '{start.Model}', named in {key}, was not found."
             );
@@ -226,10 +225,9 @@ public sealed class FederatedSubmission(
     {
         if (dataset is not { } reference)
             return null;
-        var found =
-            await grains
-                .GetGrain<IDatasetGrain>(reference.Name)
-                .GetVersionAsync(reference.Version, cancellationToken)
+        var found = await grains
+            .GetGrain<IDatasetGrain>(reference.Name)
+            .GetVersionAsync(reference.Version, cancellationToken)
             ?? throw new NotFoundException(
                 $"Dataset {reference}, named in evaluation.dataset, was not found. Import it first."
             );

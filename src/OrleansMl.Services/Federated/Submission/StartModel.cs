@@ -36,10 +36,9 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
                 Signature = template.Signature,
                 Lineage = new(),
             };
-        var version =
-            await grains
-                .GetGrain<IModelGrain>(id.Name)
-                .GetVersionAsync(id.Version, cancellationToken)
+        var version = await grains
+            .GetGrain<IModelGrain>(id.Name)
+            .GetVersionAsync(id.Version, cancellationToken)
             ?? throw new NotFoundException($"Model version {id} was not found.");
         if (version.Pipeline is not null)
             throw new InvalidInputException(

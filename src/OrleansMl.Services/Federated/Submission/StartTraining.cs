@@ -21,8 +21,7 @@ internal static class StartTraining
     )
     {
         var grain = grains.GetGrain<ITrainingRunGrain>(Run(job));
-        var run =
-            await grain.GetAsync(cancellationToken)
+        var run = await grain.GetAsync(cancellationToken)
             // Access to the model was checked when the job was submitted.
             ?? await runs.SubmitAsync(
                 config,

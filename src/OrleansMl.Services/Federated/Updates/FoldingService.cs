@@ -33,14 +33,11 @@ internal sealed class FoldingService(IOptions<FederatedOptions> options) : IDisp
                 $"{max} updates are already queued for validation on this silo; send the update again shortly."
             );
         }
-        return RunAsync(
-            elements,
-            () =>
-            {
-                Interlocked.Decrement(ref _checks);
-                return check();
-            }
-        );
+        return RunAsync(elements, () =>
+        {
+            Interlocked.Decrement(ref _checks);
+            return check();
+        });
     }
 
     /// <summary>Runs a loop over a model's elements.</summary>

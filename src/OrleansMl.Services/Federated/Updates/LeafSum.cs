@@ -70,15 +70,11 @@ internal sealed class LeafSum : IDisposable
     }
 
     /// <summary>Writes the sum as a <see cref="PartialSum"/>, once no additions are pending.</summary>
-    public Task WriteAsync(Stream stream) =>
-        _threads.RunAsync(
-            _elements,
-            () =>
-            {
-                PartialSum.Write(stream, _sums);
-                return true;
-            }
-        );
+    public Task WriteAsync(Stream stream) => _threads.RunAsync(_elements, () =>
+        {
+            PartialSum.Write(stream, _sums);
+            return true;
+        });
 
     /// <summary>Releases the memory, after any addition in progress.</summary>
     public void Dispose()

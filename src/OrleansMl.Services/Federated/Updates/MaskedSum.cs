@@ -52,14 +52,11 @@ internal sealed class MaskedSum
             using var update = lease is null
                 ? Open(form, row.Inline)
                 : Open(form, File.OpenHandle(lease.Path));
-            await threads.RunAsync(
-                sum._sum.Elements,
-                () =>
-                {
-                    update.AddTo(sum._sum);
-                    return true;
-                }
-            );
+            await threads.RunAsync(sum._sum.Elements, () =>
+            {
+                update.AddTo(sum._sum);
+                return true;
+            });
         }
         return sum;
     }
@@ -83,30 +80,21 @@ internal sealed class MaskedSum
         Task.WhenAll(
             Enumerable
                 .Range(0, _sum.Windows)
-                .Select(window =>
-                    _threads.RunAsync(
-                        _sum.Elements,
-                        () =>
-                        {
-                            _sum.Unmask(plan, window);
-                            return true;
-                        }
-                    )
-                )
+                .Select(window => _threads.RunAsync(_sum.Elements, () =>
+                    {
+                        _sum.Unmask(plan, window);
+                        return true;
+                    }))
         );
 
     /// <summary>Writes the unmasked sum as a <see cref="PartialSum"/>, after which aggregation proceeds as usual.</summary>
-    public Task WriteAsync(Stream stream) =>
-        _threads.RunAsync(
-            _sum.Elements,
-            () =>
-            {
-                using var sum = new FixedPointSum(_form.Layout.Elements);
-                Spread(sum);
-                PartialSum.Write(stream, [sum]);
-                return true;
-            }
-        );
+    public Task WriteAsync(Stream stream) => _threads.RunAsync(_sum.Elements, () =>
+        {
+            using var sum = new FixedPointSum(_form.Layout.Elements);
+            Spread(sum);
+            PartialSum.Write(stream, [sum]);
+            return true;
+        });
 
     private void Spread(FixedPointSum into)
     {

@@ -145,17 +145,15 @@ internal sealed class UpdateIntake(
             try
             {
                 using var last = await files.OpenLastStepAsync(form, cancellationToken);
-                var checkResult = await threads.CheckAsync(
-                    form.Layout.Elements,
-                    () => UpdateCheck.Validate(form, task.Round, file, last)
+                var checkResult = await threads.CheckAsync(form.Layout.Elements, () =>
+                    UpdateCheck.Validate(form, task.Round, file, last)
                 );
                 if (checkResult.Facts is null || form.Brief.Spec.Screening.MaxLossRatio <= 0)
                     return checkResult;
                 // This check runs last because it is by far the most expensive.
                 var ratio = await trials.FindLossRatioAsync(form, file, cancellationToken);
-                return await threads.CheckAsync(
-                    form.Layout.Elements,
-                    () => UpdateCheck.Validate(form, task.Round, file, last, ratio)
+                return await threads.CheckAsync(form.Layout.Elements, () =>
+                    UpdateCheck.Validate(form, task.Round, file, last, ratio)
                 );
             }
             catch (InvalidDataException error)

@@ -128,10 +128,8 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         LabelingWorkspace workspace,
         Func<RowId, bool> isMarked
     ) =>
-        new(
-            workspace.Labeling,
-            workspace.Dataset.Id.ToString(),
-            row => workspace.Index.Find(row) >= 0 || isMarked(row)
+        new(workspace.Labeling, workspace.Dataset.Id.ToString(), row =>
+            workspace.Index.Find(row) >= 0 || isMarked(row)
         );
 
     private static LabelEdit ToEdit(

@@ -84,10 +84,10 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
             return cached;
 
         var sample = await rows.SampleAsync(workspace, entries, cancellationToken);
-        var examples = Array.ConvertAll(
-            sample.Rows,
-            row => new LabeledRow(row, labels.ClassOf(sample.Entries[row]))
-        );
+        var examples = Array.ConvertAll(sample.Rows, row => new LabeledRow(
+            row,
+            labels.ClassOf(sample.Entries[row])
+        ));
         var classes = labels.Classes.Count;
         var probabilities = await ScoringCalls.OffPoolAsync(
             () => HeldOutPredictions.Of(sample.Features, examples, classes, cancellationToken),

@@ -64,10 +64,8 @@ internal sealed class WorkspaceRows(PositionReader reader, ILocalArtifacts artif
             () =>
             {
                 var decoded = inputs
-                    .Zip(
-                        rows.Columns,
-                        (column, values) =>
-                            LabelingImages.ToPixels(column, values, images, cancellationToken)
+                    .Zip(rows.Columns, (column, values) =>
+                        LabelingImages.ToPixels(column, values, images, cancellationToken)
                     )
                     .ToList();
                 return new FeatureSample(

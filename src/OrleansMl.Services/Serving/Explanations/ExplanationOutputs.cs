@@ -22,8 +22,7 @@ internal static class ExplanationOutputs
         foreach (var (i, input) in inputs.Index())
         {
             // Texts have different numbers of words, so shorter ones are padded.
-            var widest =
-                maps.Select(row => row[i]).MaxBy(map => map.Count)
+            var widest = maps.Select(row => row[i]).MaxBy(map => map.Count)
                 ?? PlayerMap.Of(input, patch: null);
             var values = new double[rows.Length * widest.Count];
             for (var r = 0; r < rows.Length; r++)

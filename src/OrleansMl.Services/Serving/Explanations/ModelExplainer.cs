@@ -246,10 +246,10 @@ public sealed class ModelExplainer(
         var numbers = signature.Outputs.Where(o => o.Datatype != TensorDatatypes.Bytes).ToList();
         if (name is null)
             return (
-                    ModelOutputs.FindProbabilities(signature)
-                    ?? numbers.Find(o => o.Datatype.StartsWith("FP", StringComparison.Ordinal))
-                    ?? numbers.Find(o => !o.Auxiliary)
-                )?.Name
+                ModelOutputs.FindProbabilities(signature)
+                ?? numbers.Find(o => o.Datatype.StartsWith("FP", StringComparison.Ordinal))
+                ?? numbers.Find(o => !o.Auxiliary)
+            )?.Name
                 ?? throw new InvalidInputException(
                     $"model {version}: the model has no numeric output to explain."
                 );

@@ -26,8 +26,8 @@ public sealed class ForecastService(SeriesHistories histories, ModelSignatures s
             await signatures.GetAsync(route.Version, cancellationToken),
             request
         );
-        var table =
-            steps.ReadHistory() ?? await histories.GetTableAsync(route.Version, cancellationToken);
+        var table = steps.ReadHistory()
+            ?? await histories.GetTableAsync(route.Version, cancellationToken);
         return steps.ToForecast(await predict(steps.ToRequest(table)));
     }
 }

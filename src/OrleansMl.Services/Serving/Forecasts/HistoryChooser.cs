@@ -230,10 +230,7 @@ internal sealed class HistoryChooser(
             return reason;
 
         // Appended values only get a note, so that they do not discard the sound import before them.
-        var imported = source with
-        {
-            AddedIn = root,
-        };
+        var imported = source with { AddedIn = root };
         return await CheckAsync(await ReadAsync(imported, cancellationToken)) is null
             ? null
             : reason;

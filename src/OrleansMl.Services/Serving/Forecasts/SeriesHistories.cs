@@ -169,10 +169,9 @@ public sealed class SeriesHistories(
     )
     {
         var plan = ReadPlan(version, path);
-        var manifest =
-            await grains
-                .GetGrain<IDatasetGrain>(dataset.Name)
-                .GetVersionAsync(dataset.Version, cancellationToken)
+        var manifest = await grains
+            .GetGrain<IDatasetGrain>(dataset.Name)
+            .GetVersionAsync(dataset.Version, cancellationToken)
             ?? throw new NotFoundException($"Dataset version {dataset} was not found.");
         var reader = await new SeriesFiles(plan, artifacts, shards).ReadAsync(
             HistoryCandidate.Of(manifest),
@@ -275,11 +274,10 @@ public sealed class SeriesHistories(
         var timeout = known is null ? Timeout.InfiniteTimeSpan : RefreshTimeout;
         try
         {
-            var latest =
-                await grains
-                    .GetGrain<IDatasetGrain>(name)
-                    .GetVersionAsync(version: null, CancellationToken.None)
-                    .WaitAsync(timeout, time, cancellationToken)
+            var latest = await grains
+                .GetGrain<IDatasetGrain>(name)
+                .GetVersionAsync(version: null, CancellationToken.None)
+                .WaitAsync(timeout, time, cancellationToken)
                 ?? throw NoHistory(version, $"its dataset '{name}' was deleted");
             var isCurrent =
                 known is null
@@ -355,8 +353,7 @@ public sealed class SeriesHistories(
             }
         }
 
-        var record =
-            await source.FindVersionAsync(version, cancellationToken)
+        var record = await source.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
         if (record.Signature.Horizon is null)
             throw new InvalidInputException(

@@ -28,8 +28,7 @@ internal sealed class ServedScales(SeriesHistories histories, ModelSnapshot mode
                 version.Name,
                 ModelRoutes.NumberOf(model, reference: "")
             );
-            table =
-                await histories.FindTableAsync(reference, context.Plan, cancellationToken)
+            table = await histories.FindTableAsync(reference, context.Plan, cancellationToken)
                 ?? await histories.FindTableAsync(version, context.Plan, cancellationToken);
             _tables[version] = table;
         }

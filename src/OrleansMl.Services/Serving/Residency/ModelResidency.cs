@@ -22,9 +22,8 @@ internal sealed class ModelResidency(
     {
         await RequireAsync(version, cancellationToken);
         await Grain(version).SetAsync(version.Version, true, cancellationToken);
-        return await EachAsync(
-            $"load {version}",
-            service => service.LoadAsync(version, cancellationToken)
+        return await EachAsync($"load {version}", service =>
+            service.LoadAsync(version, cancellationToken)
         );
     }
 
@@ -35,14 +34,11 @@ internal sealed class ModelResidency(
         // Also evict cached responses, including on gateway-only silos.
         await push.SendUnloadedAsync(version);
         if (silos.Up().Count > 0)
-            await EachAsync(
-                $"unload {version}",
-                async service =>
-                {
-                    await service.UnloadAsync(version, cancellationToken);
-                    return true;
-                }
-            );
+            await EachAsync($"unload {version}", async service =>
+            {
+                await service.UnloadAsync(version, cancellationToken);
+                return true;
+            });
     }
 
     // Calling the grains instead would activate one for every model.
@@ -120,10 +116,9 @@ internal sealed class ModelResidency(
 
     private async Task RequireAsync(ModelVersionId version, CancellationToken cancellationToken)
     {
-        _ =
-            await grains
-                .GetGrain<IModelGrain>(version.Name)
-                .GetVersionAsync(version.Version, cancellationToken)
+        _ = await grains
+            .GetGrain<IModelGrain>(version.Name)
+            .GetVersionAsync(version.Version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
     }
 

@@ -173,8 +173,7 @@ internal sealed partial class ServingSilos(
 
     private async Task<T> NamedAsync<T>(string name, Func<IServingSiloService, Task<T>> call)
     {
-        var silo =
-            Up().FirstOrDefault(silo => silo.Name == name)
+        var silo = Up().FirstOrDefault(silo => silo.Name == name)
             ?? throw new SiloUnreachableException(
                 "the silo is not running, or does not serve models."
             );

@@ -35,8 +35,7 @@ public sealed class VersionWarmUp(
     /// <exception cref="UnavailableException">A silo's disk is full, or most silos did not respond. They may have just failed, which the cluster detects within seconds.</exception>
     public async Task WarmAsync(ModelVersionId version, CancellationToken cancellationToken)
     {
-        var record =
-            await source.FindVersionAsync(version, cancellationToken)
+        var record = await source.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
         // A pipeline has no model file. Its steps are separate versions that are already served.
         if (record.Pipeline is not null)
@@ -108,8 +107,7 @@ public sealed class VersionWarmUp(
         CancellationToken cancellationToken
     )
     {
-        var snapshot =
-            await source.FindAsync(model, cancellationToken)
+        var snapshot = await source.FindAsync(model, cancellationToken)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var versions = TrafficPolicyChecks
             .References(traffic)

@@ -200,8 +200,7 @@ public sealed partial class ModelRoutes(
                 : await source.GetTrafficAsync(model, CancellationToken.None);
             // A canary moves its alias before reporting that. Reread the model, or the alias would appear to have been moved back.
             if (traffic?.Canary is not null)
-                snapshot =
-                    await source.FindAsync(model, CancellationToken.None)
+                snapshot = await source.FindAsync(model, CancellationToken.None)
                     ?? throw Unknown(model, route);
             var next = new RouteSnapshot(snapshot, policy, requestedAt)
             {

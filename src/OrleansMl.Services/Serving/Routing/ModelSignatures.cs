@@ -141,8 +141,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
         CancellationToken cancellationToken
     )
     {
-        var record =
-            await source.FindVersionAsync(version, cancellationToken)
+        var record = await source.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
         if (_signatures.Count >= MaxCached)
             _signatures.Clear();

@@ -84,8 +84,7 @@ internal sealed class OnlineFollower(
         _run ??= await grains
             .GetGrain<ITrainingRunGrain>(assignment.Run.Value)
             .GetAsync(cancellationToken);
-        var model =
-            await grains.GetGrain<IModelGrain>(_spec.Model).GetAsync(cancellationToken)
+        var model = await grains.GetGrain<IModelGrain>(_spec.Model).GetAsync(cancellationToken)
             ?? new ModelSnapshot
             {
                 Name = _spec.Model,
@@ -118,10 +117,7 @@ internal sealed class OnlineFollower(
         }
 
         // A paused run keeps its earlier view, so that it resumes with its own weights if the change is undone.
-        next = (pause is null ? next : state) with
-        {
-            PausedReason = pause,
-        };
+        next = (pause is null ? next : state) with { PausedReason = pause };
         if (next != stored)
             await Grain.SaveOnlineAsync(
                 assignment.Attempt,

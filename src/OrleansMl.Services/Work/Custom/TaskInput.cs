@@ -110,8 +110,9 @@ internal static class TaskInput
         foreach (var (key, value) in entries)
         {
             var keyPath = $"{path}.{key}".TrimStart('.');
-            var property =
-                info.Properties.FirstOrDefault(property => StepValues.AreAlike(property.Name, key))
+            var property = info.Properties.FirstOrDefault(property =>
+                StepValues.AreAlike(property.Name, key)
+            )
                 ?? throw new JsonException(
                     $"unknown key '{keyPath}'{NearestName.Hint(key, [.. info.Properties.Select(known => Declarations.Write(known.Name))])}"
                 );

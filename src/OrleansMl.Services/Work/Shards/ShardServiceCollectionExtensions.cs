@@ -13,15 +13,12 @@ public static class ShardServiceCollectionExtensions
             .AddSingleton<ShardLanes>()
             .AddSingleton<SharedQueues>()
             .AddSingleton<ShardJobs>()
-            .AddWork<ShardHelperWork>(
-                ShardHelperWork.Kind,
-                rules =>
-                {
-                    rules.MaxAttempts = 1;
-                    rules.Slots = provider =>
-                        provider.GetRequiredService<IOptions<ShardOptions>>().Value.Slots;
-                }
-            );
+            .AddWork<ShardHelperWork>(ShardHelperWork.Kind, rules =>
+            {
+                rules.MaxAttempts = 1;
+                rules.Slots = provider =>
+                    provider.GetRequiredService<IOptions<ShardOptions>>().Value.Slots;
+            });
 
     /// <summary>Registers an <see cref="IShardWork{TJob, TShard, TResult}"/> under its kind, so that this silo can take its shards.</summary>
     public static IServiceCollection AddShardWork<TWork>(

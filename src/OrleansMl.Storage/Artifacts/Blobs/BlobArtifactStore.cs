@@ -30,8 +30,7 @@ internal sealed class BlobArtifactStore(
     )
     {
         var seconds = options.TimeoutSeconds;
-        var account =
-            (BlobServiceClient?)hostClient
+        var account = (BlobServiceClient?)hostClient
             ?? (
                 options.Endpoint is { } endpoint
                     ? BlobClients.Create(endpoint, identities.OfSilo().Credential, seconds)

@@ -20,9 +20,8 @@ internal static class Arithmetic
 
         var negated = value.Type switch
         {
-            SqlType.Integer or SqlType.Months => value.Map<long>(
-                value.Type,
-                each => checked(-each)
+            SqlType.Integer or SqlType.Months => value.Map<long>(value.Type, each =>
+                checked(-each)
             ),
             SqlType.Double => value.Map<double>(value.Type, each => -each),
             // Only DOUBLE has a negative zero.

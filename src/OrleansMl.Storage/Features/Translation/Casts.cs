@@ -64,10 +64,8 @@ internal static class Casts
             case "decimal" or "numeric":
                 var (precision, scale) = PrecisionOf(operands);
                 var toDecimal = Converter(value, SqlType.Decimal, scale);
-                return (
-                    SqlType.Decimal,
-                    scale,
-                    each => Decimals.Fit((double)toDecimal(each)!, precision, scale)
+                return (SqlType.Decimal, scale, each =>
+                    Decimals.Fit((double)toDecimal(each)!, precision, scale)
                 );
 
             // CAST(x AS INTEGER) has 64 bits in stored SQLite expressions, so only TRY_CAST applies DuckDB's narrower ranges.
@@ -83,18 +81,14 @@ internal static class Casts
                     _ => int.MaxValue,
                 };
                 var toInteger = Converter(value, SqlType.Integer, 0);
-                return (
-                    SqlType.Integer,
-                    0,
-                    each => toInteger(each) is long n && n <= limit && n >= ~limit ? n : null
+                return (SqlType.Integer, 0, each =>
+                    toInteger(each) is long n && n <= limit && n >= ~limit ? n : null
                 );
 
             case "timestamp"
             or "datetime" when isText:
-                return (
-                    SqlType.Timestamp,
-                    0,
-                    each => SqlValueText.ParseTimestamp((string)each).Local
+                return (SqlType.Timestamp, 0, each =>
+                    SqlValueText.ParseTimestamp((string)each).Local
                 );
 
             case "timestamptz" when isText:

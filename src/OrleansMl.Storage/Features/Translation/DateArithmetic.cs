@@ -47,22 +47,14 @@ internal static class DateArithmetic
         return other.Type switch
         {
             SqlType.Null => TypedSql.Null,
-            SqlType.Integer => TypedSql.Call<long>(
-                time.Type,
-                time,
-                other,
-                (start, days) => SqlCalendar.Add(start, sign * (double)days * SqlCalendar.Day)
+            SqlType.Integer => TypedSql.Call<long>(time.Type, time, other, (start, days) =>
+                SqlCalendar.Add(start, sign * (double)days * SqlCalendar.Day)
             ),
-            SqlType.Months => TypedSql.Call<long>(
-                SqlType.Timestamp,
-                time,
-                other,
-                (start, months) => SqlCalendar.AddMonths(start, checked(sign * months))
+            SqlType.Months => TypedSql.Call<long>(SqlType.Timestamp, time, other, (start, months) =>
+                SqlCalendar.AddMonths(start, checked(sign * months))
             ),
-            SqlType.Interval => TypedSql.Call(
-                SqlType.Timestamp,
-                [time, other],
-                values => SqlCalendar.Add((long)values[0]!, sign * (double)values[1]!)
+            SqlType.Interval => TypedSql.Call(SqlType.Timestamp, [time, other], values =>
+                SqlCalendar.Add((long)values[0]!, sign * (double)values[1]!)
             ),
             _ => throw new SqlExpressionException(
                 $"'{name}' cannot combine {time.TypeName} and {other.TypeName}; add an integer number of days, or an interval such as INTERVAL 90 MINUTE"
@@ -73,11 +65,8 @@ internal static class DateArithmetic
     private static TypedSql Difference(TypedSql end, TypedSql start)
     {
         if (end.Type is SqlType.Date && start.Type is SqlType.Date)
-            return TypedSql.Call<long>(
-                SqlType.Integer,
-                end,
-                start,
-                (a, b) => (a - b) / SqlCalendar.Day
+            return TypedSql.Call<long>(SqlType.Integer, end, start, (a, b) =>
+                (a - b) / SqlCalendar.Day
             );
 
         return TypedSql.Call<long>(SqlType.Interval, end, start, (a, b) => (double)(a - b)) with

@@ -16,12 +16,10 @@ internal static partial class Intervals
             return number.Map<double>(SqlType.Months, value => checked((long)value * months));
 
         var length = SqlCalendar.LengthOf(unit)!.Value;
-        return number.Map<double>(
-            SqlType.Interval,
-            value =>
-                unit is "second" or "millisecond"
-                    ? Math.Round(value * length)
-                    : Math.Truncate(value) * length
+        return number.Map<double>(SqlType.Interval, value =>
+            unit is "second" or "millisecond"
+                ? Math.Round(value * length)
+                : Math.Truncate(value) * length
         );
     }
 

@@ -90,29 +90,23 @@ internal static class NumberFunctions
     {
         var value = Conversions.ToNumber(argument, "round()");
         if (value.Type is SqlType.Integer)
-            return TypedSql.Call<long>(
-                SqlType.Integer,
-                value,
-                digits,
-                (a, b) => RoundInteger(a, b)
+            return TypedSql.Call<long>(SqlType.Integer, value, digits, (a, b) =>
+                RoundInteger(a, b)
             );
 
         if (value.Type is SqlType.Decimal && digits.Value is long constant)
         {
             var kept = (int)Math.Clamp(constant, -Decimals.MaxScale, value.Scale);
-            return value.Map<double>(
-                SqlType.Decimal,
-                each => Decimals.Round(each, value.Scale, kept)
+            return value.Map<double>(SqlType.Decimal, each =>
+                Decimals.Round(each, value.Scale, kept)
             ) with
             {
                 Scale = Math.Max(kept, 0),
             };
         }
 
-        return TypedSql.Call(
-            SqlType.Double,
-            [value, digits],
-            values => Decimals.RoundDouble((double)values[0]!, (long)values[1]!)
+        return TypedSql.Call(SqlType.Double, [value, digits], values =>
+            Decimals.RoundDouble((double)values[0]!, (long)values[1]!)
         );
     }
 

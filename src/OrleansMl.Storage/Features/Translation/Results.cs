@@ -36,9 +36,8 @@ internal static class Results
         if (!number.IsNumeric)
             return Casts.To(number, SqlType.Text);
 
-        var finite = number.Map<object>(
-            number.Type,
-            each => each is double real && !double.IsFinite(real) ? null : each
+        var finite = number.Map<object>(number.Type, each =>
+            each is double real && !double.IsFinite(real) ? null : each
         );
         return TypedSql.Native(SqlType.Text, sql => $"CAST({sql[0]} AS TEXT)", finite);
     }

@@ -48,17 +48,14 @@ internal static class TextFunctions
                 [Conversions.ToText(text), Conversions.ToInteger(count, $"{name}()")],
                 values => Edge((string)values[0]!, (long)values[1]!, fromLeft: name is "left")
             ),
-            ("contains", [_, _]) => Test(
-                arguments,
-                (a, b) => TextSearch.Checked(a, b).Contains(b, StringComparison.Ordinal)
+            ("contains", [_, _]) => Test(arguments, (a, b) =>
+                TextSearch.Checked(a, b).Contains(b, StringComparison.Ordinal)
             ),
-            ("starts_with" or "prefix", [_, _]) => Test(
-                arguments,
-                (a, b) => a.StartsWith(b, StringComparison.Ordinal)
+            ("starts_with" or "prefix", [_, _]) => Test(arguments, (a, b) =>
+                a.StartsWith(b, StringComparison.Ordinal)
             ),
-            ("ends_with" or "suffix", [_, _]) => Test(
-                arguments,
-                (a, b) => a.EndsWith(b, StringComparison.Ordinal)
+            ("ends_with" or "suffix", [_, _]) => Test(arguments, (a, b) =>
+                a.EndsWith(b, StringComparison.Ordinal)
             ),
             ("split_part", [var text, var separator, var index]) => TypedSql.Call(
                 SqlType.Text,

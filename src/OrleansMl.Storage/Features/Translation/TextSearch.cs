@@ -43,23 +43,19 @@ internal static class TextSearch
         var length = (pattern.Value as string)?.Length ?? MaxComputedPattern;
         return
         [
-            text.Map<string>(
-                SqlType.Text,
-                value =>
-                    (long)value.Length * length <= MaxSteps
-                        ? value
-                        : throw TooSlow(value.Length, length)
+            text.Map<string>(SqlType.Text, value =>
+                (long)value.Length * length <= MaxSteps
+                    ? value
+                    : throw TooSlow(value.Length, length)
             ),
-            pattern.Map<string>(
-                SqlType.Text,
-                value =>
-                    value.Length <= length
-                        ? value
-                        : throw new SqlExpressionException(
-                            Invariant(
-                                $"expected a computed pattern of at most {length:N0} characters, got {value.Length:N0}"
-                            )
+            pattern.Map<string>(SqlType.Text, value =>
+                value.Length <= length
+                    ? value
+                    : throw new SqlExpressionException(
+                        Invariant(
+                            $"expected a computed pattern of at most {length:N0} characters, got {value.Length:N0}"
                         )
+                    )
             ),
         ];
     }

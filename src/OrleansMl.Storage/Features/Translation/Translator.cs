@@ -172,8 +172,7 @@ internal sealed class Translator(IReadOnlyList<DatasetColumn> columns)
 
     private TypedSql Column(string name)
     {
-        var index =
-            IndexOf(name, StringComparison.Ordinal)
+        var index = IndexOf(name, StringComparison.Ordinal)
             ?? IndexOf(name, StringComparison.OrdinalIgnoreCase)
             ?? throw Unknown(name);
         var type = columns[index].Kind switch

@@ -65,10 +65,8 @@ internal sealed record TypedSql(SqlType Type, Func<SqliteWriter, string> Write)
         if (arguments.All(argument => argument.IsConstant))
             return Constant(type, callback.Invoke([.. arguments.Select(each => each.Value)]));
 
-        return new TypedSql(
-            type,
-            writer =>
-                $"{writer.NameOf(callback)}({string.Join(", ", arguments.Select(each => each.Write(writer)))})"
+        return new TypedSql(type, writer =>
+            $"{writer.NameOf(callback)}({string.Join(", ", arguments.Select(each => each.Write(writer)))})"
         );
     }
 

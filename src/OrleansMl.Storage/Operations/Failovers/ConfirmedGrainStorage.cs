@@ -7,21 +7,18 @@ internal sealed class ConfirmedGrainStorage(IGrainStorage provider, CommitLedger
     : IGrainStorage
 {
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        ConfirmAsync(
-            grainState,
-            () => provider.ReadStateAsync(stateName, grainId, grainState, CancellationToken.None)
+        ConfirmAsync(grainState, () =>
+            provider.ReadStateAsync(stateName, grainId, grainState, CancellationToken.None)
         );
 
     public Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        ConfirmAsync(
-            grainState,
-            () => provider.WriteStateAsync(stateName, grainId, grainState, CancellationToken.None)
+        ConfirmAsync(grainState, () =>
+            provider.WriteStateAsync(stateName, grainId, grainState, CancellationToken.None)
         );
 
     public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        ConfirmAsync(
-            grainState,
-            () => provider.ClearStateAsync(stateName, grainId, grainState, CancellationToken.None)
+        ConfirmAsync(grainState, () =>
+            provider.ClearStateAsync(stateName, grainId, grainState, CancellationToken.None)
         );
 
     private async Task ConfirmAsync<T>(IGrainState<T> grainState, Func<Task> call)

@@ -14,8 +14,8 @@ internal sealed partial class SearchPath(string path, NpgsqlConnectionStringBuil
     /// <summary>Returns null if the connection string leaves the path to the server.</summary>
     public static SearchPath? Of(NpgsqlConnectionStringBuilder settings)
     {
-        var path =
-            settings.SearchPath ?? Option().Match(settings.Options ?? "").Groups["path"].Value;
+        var path = settings.SearchPath
+            ?? Option().Match(settings.Options ?? "").Groups["path"].Value;
         return path.Length == 0 ? null : new(path, settings);
     }
 

@@ -34,7 +34,7 @@ export class Dataset {
     *split(indices: number[], size: number): Generator<number[]> {
         const { statistics, batchLoss } = this.model.manifest;
         const joinsRemainder = size > 1 && (statistics.length > 0 || batchLoss);
-        for (let start = 0; start < indices.length; ) {
+        for (let start = 0; start < indices.length;) {
             const end = joinsRemainder && start + size === indices.length - 1 ? indices.length : start + size;
             yield indices.slice(start, end);
             start = end;

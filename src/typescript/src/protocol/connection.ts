@@ -99,7 +99,7 @@ export class Connection {
         // An empty last part asks where to resume. Unlike HEAD, it also gets an error's body or an earlier acceptance.
         let offset = total > UPLOAD_PART_BYTES ? total : 0;
 
-        for (let restarts = 0; restarts <= MAX_UPLOAD_RESTARTS; ) {
+        for (let restarts = 0; restarts <= MAX_UPLOAD_RESTARTS;) {
             await this.checkpoint();
             const body = update.subarray(offset, offset + UPLOAD_PART_BYTES);
             const range = body.length > 0 ? `${offset}-${offset + body.length - 1}` : "*";

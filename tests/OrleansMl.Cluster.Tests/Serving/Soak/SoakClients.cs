@@ -19,18 +19,15 @@ internal sealed class SoakClients : IDisposable
             .. Enumerable
                 .Range(0, Apps)
                 .Select(i => i % 2 == 0 ? TensorFormat.Json : TensorFormat.Binary)
-                .Select(format => new SoakClient(
-                    format,
-                    known => new OrleansMlClient(
-                        new OrleansMlClientOptions
-                        {
-                            Endpoints = known,
-                            Discovery = EndpointDiscovery.Cluster,
-                            TensorFormat = format,
-                            OnRetry = notice => tally.Retried(notice.Reason),
-                        }
-                    )
-                )),
+                .Select(format => new SoakClient(format, known => new OrleansMlClient(
+                    new OrleansMlClientOptions
+                    {
+                        Endpoints = known,
+                        Discovery = EndpointDiscovery.Cluster,
+                        TensorFormat = format,
+                        OnRetry = notice => tally.Retried(notice.Reason),
+                    }
+                ))),
         ];
         for (var i = 0; i < _clients.Length; i++)
             Start(i, endpoints, i / 2);

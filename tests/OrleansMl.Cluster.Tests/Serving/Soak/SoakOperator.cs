@@ -126,18 +126,13 @@ internal sealed class SoakOperator(
     private Task MoveAliasAsync(int version, string? counted = null)
     {
         var change = alias.Begin([(version.ToString(CultureInfo.InvariantCulture), 1)]);
-        return ChangeAsync(
-            $"{alias.Name} → {version}",
-            alias,
-            change,
-            counted,
-            token =>
-                client.Models.MoveAliasAsync(
-                    SoakModel.Name,
-                    alias.Name,
-                    version,
-                    cancellationToken: token
-                )
+        return ChangeAsync($"{alias.Name} → {version}", alias, change, counted, token =>
+            client.Models.MoveAliasAsync(
+                SoakModel.Name,
+                alias.Name,
+                version,
+                cancellationToken: token
+            )
         );
     }
 

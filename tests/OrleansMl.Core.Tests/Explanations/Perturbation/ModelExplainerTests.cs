@@ -83,16 +83,13 @@ public sealed class ModelExplainerTests
                 },
             ],
         };
-        var explainer = Explainer(
-            signature,
-            request =>
-            {
-                var xs = MemoryMarshal.Cast<byte, float>(request.Inputs[0].Data.Span).ToArray();
-                return request.Outputs is ["y"]
-                    ? WatchWorld.Data("y", "INT64", BitConverter.GetBytes(1L), 1, 1)
-                    : Vector(xs.Select(x => new[] { 1 - x, x }).ToArray());
-            }
-        );
+        var explainer = Explainer(signature, request =>
+        {
+            var xs = MemoryMarshal.Cast<byte, float>(request.Inputs[0].Data.Span).ToArray();
+            return request.Outputs is ["y"]
+                ? WatchWorld.Data("y", "INT64", BitConverter.GetBytes(1L), 1, 1)
+                : Vector(xs.Select(x => new[] { 1 - x, x }).ToArray());
+        });
         float[] row = [0.3f];
 
         var outputs = await explainer.ExplainAsync(
@@ -128,9 +125,8 @@ public sealed class ModelExplainerTests
         image[2] = 10;
         image[7] = 20;
         image[12] = 100;
-        var explainer = Explainer(
-            Signature(("image", "UINT8", [-1, 4, 4, 1])),
-            request => Rows(request, row => row.Data.Span is var d ? d[2] + d[3] + d[6] + d[7] : 0)
+        var explainer = Explainer(Signature(("image", "UINT8", [-1, 4, 4, 1])), request =>
+            Rows(request, row => row.Data.Span is var d ? d[2] + d[3] + d[6] + d[7] : 0)
         );
 
         var outputs = await explainer.ExplainAsync(
@@ -286,9 +282,8 @@ public sealed class ModelExplainerTests
                 var ages = MemoryMarshal.Cast<byte, float>(request.Inputs[0].Data.Span).ToArray();
                 var cities = RowPerturbation.Rows(request.Inputs[1]);
                 return Floats([
-                    .. ages.Zip(
-                        cities,
-                        (a, c) => (0.01f * a) + (c.Span[4..].SequenceEqual("Bergen"u8) ? 0.3f : 0)
+                    .. ages.Zip(cities, (a, c) =>
+                        (0.01f * a) + (c.Span[4..].SequenceEqual("Bergen"u8) ? 0.3f : 0)
                     ),
                 ]);
             },

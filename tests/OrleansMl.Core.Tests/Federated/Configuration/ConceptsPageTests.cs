@@ -48,12 +48,10 @@ public sealed partial class ConceptsPageTests
         var shown = Part().Matches(Page).Select(match => match.Groups["yaml"].Value).ToList();
 
         Assert.Contains(shown, part => part.StartsWith("strategy:", StringComparison.Ordinal));
-        Assert.All(
-            shown,
-            part =>
-                FederatedDocument.Parse(
-                    $"name: shown\nmodel: {{ start: fashion }}\ncohort: {{ size: 100 }}\nstop: {{ rounds: 3 }}\n{part}\n"
-                )
+        Assert.All(shown, part =>
+            FederatedDocument.Parse(
+                $"name: shown\nmodel: {{ start: fashion }}\ncohort: {{ size: 100 }}\nstop: {{ rounds: 3 }}\n{part}\n"
+            )
         );
     }
 

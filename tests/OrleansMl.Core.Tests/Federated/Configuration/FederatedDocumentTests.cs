@@ -198,9 +198,8 @@ public sealed class FederatedDocumentTests
             )
         );
 
-        Assert.Contains(
-            errors,
-            error => error.ToString().Contains(expected, StringComparison.Ordinal)
+        Assert.Contains(errors, error =>
+            error.ToString().Contains(expected, StringComparison.Ordinal)
         );
     }
 

@@ -141,9 +141,8 @@ public sealed class CorrelatedNoiseTests
                         .Sum(earlier =>
                             values[earlier]
                             * matrix
-                                .Scales.Zip(
-                                    matrix.Decays,
-                                    (scale, decay) => scale * Math.Pow(decay, round - earlier - 1)
+                                .Scales.Zip(matrix.Decays, (scale, decay) =>
+                                    scale * Math.Pow(decay, round - earlier - 1)
                                 )
                                 .Sum()
                         )

@@ -26,9 +26,8 @@ public sealed class NeighbourGraphTests
                         Assert.Equal(degree, neighbours.Distinct().Count());
                         Assert.DoesNotContain(i, neighbours);
                         Assert.Equal(neighbours.Order(), neighbours);
-                        Assert.All(
-                            neighbours,
-                            j => Assert.Equal(i, graph.Neighbours(j)[graph.PlaceAmong(i, j)])
+                        Assert.All(neighbours, j =>
+                            Assert.Equal(i, graph.Neighbours(j)[graph.PlaceAmong(i, j)])
                         );
                     }
                 }

@@ -22,10 +22,8 @@ internal sealed class SecureRound(SecureFleet fleet) : IDisposable
         // Dropouts are spread over the neighbor ring, which is independent of the list's order.
         _members = _members[..count];
         var messages = new byte[count][];
-        Parallel.For(
-            0,
-            count,
-            i => messages[i] = Message(step, _members[i], Answer(step, _members[i]))
+        Parallel.For(0, count, i =>
+            messages[i] = Message(step, _members[i], Answer(step, _members[i]))
         );
         for (var i = 0; i < count; i++)
         {

@@ -63,15 +63,11 @@ public sealed class SecureRoundTests
                 SecureStep.Unmask,
             }
         )
-            round.Run(
-                step,
-                100,
-                (device, message) =>
-                {
-                    sent[device] += step is SecureStep.Update ? 4 : message.Length;
-                    return message;
-                }
-            );
+            round.Run(step, 100, (device, message) =>
+            {
+                sent[device] += step is SecureStep.Update ? 4 : message.Length;
+                return message;
+            });
         // 100,000 parameters of 4 bytes.
         Assert.InRange(sent.Values.Max(), 1, 400_000 / 20);
     }
@@ -236,16 +232,12 @@ public sealed class SecureRoundTests
         using var round = new SecureRound(Group(12), 10);
         foreach (var step in new[] { SecureStep.Keys, SecureStep.Shares, SecureStep.Update })
             round.Run(step, 12);
-        round.Run(
-            SecureStep.Unmask,
-            12,
-            (device, message) =>
-            {
-                if (round.Fleet.Devices.Take(liars).Contains(device))
-                    message[^1] ^= 1;
-                return message;
-            }
-        );
+        round.Run(SecureStep.Unmask, 12, (device, message) =>
+        {
+            if (round.Fleet.Devices.Take(liars).Contains(device))
+                message[^1] ^= 1;
+            return message;
+        });
 
         var sum = round.Sum();
         if (recovers)

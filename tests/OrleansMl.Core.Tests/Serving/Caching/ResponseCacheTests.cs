@@ -153,9 +153,8 @@ public sealed class ResponseCacheTests
 
         Assert.Equal(1, world.Predictor.Runs);
         Assert.Equal(19, answers.Count(answer => answer.IsCached));
-        Assert.All(
-            answers,
-            answer => Assert.Equal([71f], CountingPredictor.Numbers(answer.Outputs[0]))
+        Assert.All(answers, answer =>
+            Assert.Equal([71f], CountingPredictor.Numbers(answer.Outputs[0]))
         );
     }
 

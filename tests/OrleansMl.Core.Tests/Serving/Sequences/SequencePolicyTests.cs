@@ -71,9 +71,8 @@ public sealed class SequencePolicyTests
     [InlineData("""{"input":"t","output":"t2","initial":[1]}""", "omit 'initial'")]
     [InlineData("""{"input":"h","output":"h2","shape":[5000,4]}""", "80000 bytes")]
     public void A_mismatch_with_the_version_is_reported(string state, string expected) =>
-        Assert.Contains(
-            SequencePolicyChecks.Problems(Policy(state), Signature),
-            problem => problem.Contains(expected, StringComparison.Ordinal)
+        Assert.Contains(SequencePolicyChecks.Problems(Policy(state), Signature), problem =>
+            problem.Contains(expected, StringComparison.Ordinal)
         );
 
     [Fact]

@@ -56,9 +56,8 @@ public sealed class CanaryRulesTests
 
         var text = CanaryWait.Describe(traffic, Start.AddSeconds(seconds));
 
-        Assert.All(
-            keys,
-            key => Assert.Equal(key == unmet, text.Contains(key, StringComparison.Ordinal))
+        Assert.All(keys, key =>
+            Assert.Equal(key == unmet, text.Contains(key, StringComparison.Ordinal))
         );
     }
 

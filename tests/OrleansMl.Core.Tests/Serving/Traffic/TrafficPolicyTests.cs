@@ -41,9 +41,8 @@ public sealed class TrafficPolicyTests
     {
         var policy = JsonSerializer.Deserialize<TrafficPolicy>(json, ContractsJson.Options);
 
-        Assert.Contains(
-            TrafficPolicyChecks.Problems(policy),
-            problem => problem.Contains(expected, StringComparison.Ordinal)
+        Assert.Contains(TrafficPolicyChecks.Problems(policy), problem =>
+            problem.Contains(expected, StringComparison.Ordinal)
         );
     }
 

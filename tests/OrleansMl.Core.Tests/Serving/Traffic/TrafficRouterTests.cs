@@ -113,13 +113,11 @@ public sealed class TrafficRouterTests
     {
         var snapshot = Canary(phase, share, champion);
 
-        Assert.All(
-            Enumerable.Range(0, 100),
-            i =>
-                Assert.Equal(
-                    champion,
-                    _router.Route(new InferenceCall("churn", "", $"{i}"), snapshot).Version.Version
-                )
+        Assert.All(Enumerable.Range(0, 100), i =>
+            Assert.Equal(
+                champion,
+                _router.Route(new InferenceCall("churn", "", $"{i}"), snapshot).Version.Version
+            )
         );
     }
 

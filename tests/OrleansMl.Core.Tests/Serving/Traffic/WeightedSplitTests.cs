@@ -80,9 +80,8 @@ public sealed class WeightedSplitTests
         var one = new WeightedSplit([("champion", 9, 1), ("challenger", 1, 2)]);
         var other = new WeightedSplit([("challenger", 1, 2), ("champion", 9, 1)]);
 
-        Assert.All(
-            Enumerable.Range(0, 1000),
-            i => Assert.Equal(one.Choose($"{i}", _random), other.Choose($"{i}", _random))
+        Assert.All(Enumerable.Range(0, 1000), i =>
+            Assert.Equal(one.Choose($"{i}", _random), other.Choose($"{i}", _random))
         );
     }
 

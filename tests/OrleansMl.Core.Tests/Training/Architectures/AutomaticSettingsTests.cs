@@ -167,11 +167,9 @@ public sealed class AutomaticSettingsTests
             "6 of 1,100 rows have a missing value in 'price' and were excluded.",
             notes
         );
-        Assert.Contains(
-            notes,
-            note =>
-                note.StartsWith("'city' contains dates", StringComparison.Ordinal)
-                && note.EndsWith("use type: date.", StringComparison.Ordinal)
+        Assert.Contains(notes, note =>
+            note.StartsWith("'city' contains dates", StringComparison.Ordinal)
+            && note.EndsWith("use type: date.", StringComparison.Ordinal)
         );
     }
 

@@ -81,9 +81,8 @@ public sealed class TrainingPlannerPropertyTests
                     if (TrainingPlanner.TryPlan(config, data, out var plan, out var errors))
                         ShapeWalk.Check(plan!.Model);
                     else
-                        Assert.All(
-                            errors,
-                            e => Assert.Contains("too small for a pooling window", e.Message)
+                        Assert.All(errors, e =>
+                            Assert.Contains("too small for a pooling window", e.Message)
                         );
                 },
                 iter: 500

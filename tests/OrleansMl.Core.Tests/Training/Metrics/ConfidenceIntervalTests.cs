@@ -41,9 +41,8 @@ public sealed class ConfidenceIntervalTests
     {
         var truth = Classifier(300_000, intercept, _ => 0).Compute();
 
-        var coverage = Coverage(
-            OfClasses,
-            () => (Classifier(600, intercept, _ => 0), RowDependence.None, truth)
+        var coverage = Coverage(OfClasses, () =>
+            (Classifier(600, intercept, _ => 0), RowDependence.None, truth)
         );
 
         Assert.All(coverage, metric => Assert.InRange(metric.Value, 0.91, 0.99));
@@ -54,9 +53,8 @@ public sealed class ConfidenceIntervalTests
     {
         var truth = Regressor(300_000, _ => Math.Exp(0.5 * Normal())).Compute();
 
-        var coverage = Coverage(
-            OfNumbers,
-            () => (Regressor(400, _ => Math.Exp(0.5 * Normal())), RowDependence.None, truth)
+        var coverage = Coverage(OfNumbers, () =>
+            (Regressor(400, _ => Math.Exp(0.5 * Normal())), RowDependence.None, truth)
         );
 
         Assert.All(coverage, metric => Assert.InRange(metric.Value, 0.91, 0.99));

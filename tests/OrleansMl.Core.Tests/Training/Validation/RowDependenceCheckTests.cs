@@ -24,9 +24,8 @@ public sealed class RowDependenceCheckTests
                 .ToArray();
             var shops = Enumerable.Range(0, Rows).Select(_ => random.Next(Entities)).ToArray();
 
-            var check = Check(
-                "customer_id",
-                row => (days[row], shops[row], row < rate * Rows ? 1 : 0)
+            var check = Check("customer_id", row =>
+                (days[row], shops[row], row < rate * Rows ? 1 : 0)
             );
 
             Assert.Null(check.FindTime());
@@ -42,9 +41,8 @@ public sealed class RowDependenceCheckTests
         var random = new Random(1);
         var levels = new double[series];
 
-        var check = Check(
-            "shop",
-            row => (row / series, row % series, levels[row % series] += random.NextDouble() - 0.5)
+        var check = Check("shop", row =>
+            (row / series, row % series, levels[row % series] += random.NextDouble() - 0.5)
         );
 
         Assert.Equal("day", check.FindTime()?.Column);
@@ -61,14 +59,8 @@ public sealed class RowDependenceCheckTests
         var random = new Random(1);
         var levels = Enumerable.Range(0, Entities).Select(_ => random.NextDouble()).ToArray();
 
-        var check = Check(
-            column,
-            row =>
-                (
-                    random.Next(700),
-                    row % Entities,
-                    levels[row % Entities] + (random.NextDouble() / 2)
-                )
+        var check = Check(column, row =>
+            (random.Next(700), row % Entities, levels[row % Entities] + (random.NextDouble() / 2))
         );
 
         Assert.Null(check.FindTime());
@@ -97,11 +89,8 @@ public sealed class RowDependenceCheckTests
             "{ model: m, dataset: d, input_features: all, output_features: [{ name: y, type: number }] }",
             dataset
         );
-        return new RowDependenceCheck(
-            plan.Model,
-            dataset,
-            names =>
-                [new DatasetBatch(Rows, new byte[Rows], [.. names.Select(name => columns[name])])]
+        return new RowDependenceCheck(plan.Model, dataset, names =>
+            [new DatasetBatch(Rows, new byte[Rows], [.. names.Select(name => columns[name])])]
         );
     }
 }

@@ -234,9 +234,8 @@ public sealed class DatasetScoringTests : IDisposable
 
         await RunAsync(Job(manifest, null, 300), manifest, report, training: training);
 
-        var warning = Assert.Single(
-            report.Commits[0].Reading,
-            note => note.Contains("unit", StringComparison.Ordinal)
+        var warning = Assert.Single(report.Commits[0].Reading, note =>
+            note.Contains("unit", StringComparison.Ordinal)
         );
         Assert.StartsWith("column 'x' has the unit '$' in the new rows, but the unit '€'", warning);
     }

@@ -90,15 +90,11 @@ public sealed class WebGpuTests : OnnxEngineTestBase
         );
         long seen = 0;
 
-        var output = runner.Run(
-            [input],
-            [],
-            batch =>
-            {
-                seen = batch[0].Shape[0];
-                return [.. batch];
-            }
-        );
+        var output = runner.Run([input], [], batch =>
+        {
+            seen = batch[0].Shape[0];
+            return [.. batch];
+        });
 
         Assert.Equal(padded, seen);
         Assert.Equal(Floats(input), Floats(output[0]));

@@ -68,16 +68,12 @@ public sealed class TreesTests : IDisposable
         var data = new MemoryDataset(Rows)
             .Number("age", _ => random.Next(5) == 0 ? double.NaN : random.NextDouble() * 120)
             .Text("city", _ => cities[random.Next(cities.Length)])
-            .Boolean(
-                "member",
-                _ =>
-                    random.Next(3) switch
-                    {
-                        0 => null,
-                        1 => true,
-                        _ => false,
-                    }
-            )
+            .Boolean("member", _ => random.Next(3) switch
+                {
+                    0 => null,
+                    1 => true,
+                    _ => false,
+                })
             .Integer("visits", _ => random.Next(-20, 40))
             .Boolean("bought", _ => true)
             .Number("spent", _ => 0)
@@ -149,9 +145,8 @@ public sealed class TreesTests : IDisposable
         var data = new MemoryDataset(30 * Ids)
             .Text("id", row => $"id {row % Ids}")
             .Number("x", row => row % 7 == 0 ? double.NaN : row % 11)
-            .Number(
-                "y",
-                row => (row % Ids % 3) + ((row % Ids % 2 == 0 ? 1 : -1) * ((row % 11) - 5))
+            .Number("y", row =>
+                (row % Ids % 3) + ((row % Ids % 2 == 0 ? 1 : -1) * ((row % 11) - 5))
             );
         var plan = TrainingPlanner.Plan(Config, data.Manifest);
         var rows = new TableLoader(data)
@@ -167,18 +162,14 @@ public sealed class TreesTests : IDisposable
         var byLibrary = Enumerable
             .Range(0, rows.Rows / Few)
             .SelectMany(part => model.Predict(rows, part * Few, Few)[0].Values);
-        Assert.Equal(
-            byLibrary,
-            model.Predict(rows, 0, rows.Rows)[0].Values,
-            (a, b) => Math.Abs(a - b) < 1e-5
+        Assert.Equal(byLibrary, model.Predict(rows, 0, rows.Rows)[0].Values, (a, b) =>
+            Math.Abs(a - b) < 1e-5
         );
         var trees = model.Trained.Trees!["y"].Trees;
         Assert.Contains(trees, tree => tree.Features.Contains(1));
-        Assert.Contains(
-            trees,
-            tree =>
-                tree.Features.Index()
-                    .Any(split => split.Item == 0 && tree.ListCategories(split.Index)[^1] > 256)
+        Assert.Contains(trees, tree =>
+            tree.Features.Index()
+                .Any(split => split.Item == 0 && tree.ListCategories(split.Index)[^1] > 256)
         );
     }
 

@@ -24,13 +24,9 @@ public sealed class UnseenMissingValueTests : IDisposable
     {
         var data = new MemoryDataset(TrainRows, 0, 10)
             .Number("x", row => row >= TrainRows || row % 20 == 0 ? double.NaN : Input(row))
-            .Number(
-                "y",
-                row =>
-                    row >= TrainRows ? 10 + (row % 3 * 0.1)
-                    : row % 20 == 0 ? double.NaN
-                    : Target(row)
-            );
+            .Number("y", row => row >= TrainRows ? 10 + (row % 3 * 0.1)
+                : row % 20 == 0 ? double.NaN
+                : Target(row));
 
         var outcome = Train(data, "");
 

@@ -41,14 +41,10 @@ internal sealed record GradientCase(
         model
             .Graph.Output.Select(output => output.Name)
             .Zip(
-                Run(
-                    model,
-                    values,
-                    GraphOptimizationLevel.ORT_ENABLE_ALL,
-                    value =>
-                        torch
-                            .tensor(value.GetTensorDataAsSpan<float>().ToArray())
-                            .reshape(value.GetTensorTypeAndShape().Shape)
+                Run(model, values, GraphOptimizationLevel.ORT_ENABLE_ALL, value =>
+                    torch
+                        .tensor(value.GetTensorDataAsSpan<float>().ToArray())
+                        .reshape(value.GetTensorTypeAndShape().Shape)
                 )
             )
             .ToDictionary();
@@ -144,9 +140,8 @@ internal sealed record GradientCase(
 
         var actual = Run(Differentiate(), Values);
         AssertClose(
-            Parameters.ToDictionary(
-                GraphGradients.GradientOf,
-                name => held[name].grad ?? torch.zeros_like(held[name])
+            Parameters.ToDictionary(GraphGradients.GradientOf, name =>
+                held[name].grad ?? torch.zeros_like(held[name])
             ),
             actual
         );

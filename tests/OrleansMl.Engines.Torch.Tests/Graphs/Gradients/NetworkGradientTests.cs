@@ -94,25 +94,22 @@ public sealed class NetworkGradientTests(ExportedCases cases)
             ]
         );
 
-        Assert.All(
-            folders,
-            folder =>
-            {
-                using var network = new ExportedCase(folder, CPU);
-                var expected = Expected(network, Prepare(network));
-                var outputs = JsonSerializer.Deserialize<Dictionary<string, float[]>>(
-                    File.ReadAllText(Path.Combine(folder, "outputs.json"))
-                )!;
-                var error = GradientCase.AssertClose(
-                    expected,
-                    expected.ToDictionary(
-                        pair => pair.Key,
-                        pair => tensor(outputs[pair.Key]).reshape(pair.Value.shape)
-                    )
-                );
-                TestContext.Current.TestOutputHelper?.WriteLine($"gradients {error:E1}");
-            }
-        );
+        Assert.All(folders, folder =>
+        {
+            using var network = new ExportedCase(folder, CPU);
+            var expected = Expected(network, Prepare(network));
+            var outputs = JsonSerializer.Deserialize<Dictionary<string, float[]>>(
+                File.ReadAllText(Path.Combine(folder, "outputs.json"))
+            )!;
+            var error = GradientCase.AssertClose(
+                expected,
+                expected.ToDictionary(
+                    pair => pair.Key,
+                    pair => tensor(outputs[pair.Key]).reshape(pair.Value.shape)
+                )
+            );
+            TestContext.Current.TestOutputHelper?.WriteLine($"gradients {error:E1}");
+        });
     }
 
     private static GradientCase Prepare(ExportedCase network)

@@ -86,9 +86,8 @@ public sealed class JwtGroupTests(GatewayCluster cluster)
         issuer.AddEc("e1");
         var options = new JwtIssuerOptions { Authority = issuer.Url, Audiences = ["oml"] };
         configure(options);
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            secure: security => security.Jwt.Issuers["corp"] = options
+        await using var gateway = await TestGateway.StartAsync(cluster, secure: security =>
+            security.Jwt.Issuers["corp"] = options
         );
 
         using var request = new HttpRequestMessage(HttpMethod.Get, "/api/v1/models");

@@ -329,17 +329,14 @@ public sealed class JwtTests(GatewayCluster cluster)
     {
         await using var issuer = await TestIssuer.StartAsync();
         issuer.AddEc("e1");
-        await using var gateway = await StartAsync(
-            issuer,
-            options =>
-            {
-                options.RoleClaim = "realm_access.roles";
-                options.Roles["ml-ops"] = "operator";
-                options.ModelsClaim = "models";
-                options.Models = ["jwt-*"];
-                options.NameClaim = "preferred_username";
-            }
-        );
+        await using var gateway = await StartAsync(issuer, options =>
+        {
+            options.RoleClaim = "realm_access.roles";
+            options.Roles["ml-ops"] = "operator";
+            options.ModelsClaim = "models";
+            options.Models = ["jwt-*"];
+            options.NameClaim = "preferred_username";
+        });
         var groups = new Dictionary<string, object> { ["roles"] = new[] { "ml-ops", "admin" } };
 
         string Sign(object? models) =>
@@ -373,23 +370,20 @@ public sealed class JwtTests(GatewayCluster cluster)
         second.AddEc("e1");
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, issuer.KeySet(), Token);
-        await using var gateway = await TestGateway.StartAsync(
-            cluster,
-            secure: security =>
+        await using var gateway = await TestGateway.StartAsync(cluster, secure: security =>
+        {
+            security.Jwt.Issuers["file"] = new JwtIssuerOptions
             {
-                security.Jwt.Issuers["file"] = new JwtIssuerOptions
-                {
-                    KeysFile = file,
-                    Issuer = issuer.Url,
-                    Audiences = ["oml"],
-                };
-                security.Jwt.Issuers["second"] = new JwtIssuerOptions
-                {
-                    Authority = second.Url,
-                    Audiences = ["oml"],
-                };
-            }
-        );
+                KeysFile = file,
+                Issuer = issuer.Url,
+                Audiences = ["oml"],
+            };
+            security.Jwt.Issuers["second"] = new JwtIssuerOptions
+            {
+                Authority = second.Url,
+                Audiences = ["oml"],
+            };
+        });
 
         await AssertTakenAsync(gateway, issuer.Sign("r1", issuer.Claims()));
         await AssertTakenAsync(gateway, second.Sign("e1", second.Claims()));

@@ -268,16 +268,11 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
     {
         await using var world = await GrpcWorld.StartAsync(cluster);
         Contracts.Serving.InferenceParameters? seen = null;
-        GrpcWorld.AddEcho(
-            cluster,
-            "g-parameters",
-            "FP32",
-            (request, response) =>
-            {
-                seen = request.Parameters;
-                return response;
-            }
-        );
+        GrpcWorld.AddEcho(cluster, "g-parameters", "FP32", (request, response) =>
+        {
+            seen = request.Parameters;
+            return response;
+        });
         var request = GrpcWorld.Number("g-parameters", 1);
         request.Parameters["priority"] = new InferParameter { Uint64Param = 2 };
         request.Parameters["timeout"] = new InferParameter { Int64Param = 80_000_000_000 };
@@ -336,9 +331,8 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
     [Fact]
     public async Task A_message_may_be_as_large_as_configured_and_no_larger()
     {
-        await using var world = await GrpcWorld.StartAsync(
-            cluster,
-            options => options.MaxInferenceBytes = 40 << 20
+        await using var world = await GrpcWorld.StartAsync(cluster, options =>
+            options.MaxInferenceBytes = 40 << 20
         );
         GrpcWorld.AddEcho(cluster, "g-large", "UINT8");
         // More than the server's own 30 MB for a body and gRPC's 4 MB for a message.

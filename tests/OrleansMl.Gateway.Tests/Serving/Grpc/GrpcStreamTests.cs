@@ -68,9 +68,8 @@ public sealed class GrpcStreamTests(GatewayCluster cluster)
     [Fact]
     public async Task Requests_run_side_by_side_up_to_the_limit_and_no_further_one_is_read()
     {
-        await using var world = await GrpcWorld.StartAsync(
-            cluster,
-            options => options.MaxStreamInFlight = 3
+        await using var world = await GrpcWorld.StartAsync(cluster, options =>
+            options.MaxStreamInFlight = 3
         );
         GrpcWorld.AddEcho(cluster, "gs-limit", "FP32");
         var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -253,9 +253,8 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
     [Fact]
     public async Task An_index_longer_than_the_limit_is_rejected()
     {
-        await using var world = await GrpcWorld.StartAsync(
-            cluster,
-            options => options.MaxRepositoryIndex = 1
+        await using var world = await GrpcWorld.StartAsync(cluster, options =>
+            options.MaxRepositoryIndex = 1
         );
         for (var i = 1; i <= 2; i++)
             await world.Gateway.Catalog.UpsertAsync(
@@ -274,9 +273,8 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
     public async Task Keys_are_required_and_health_is_open()
     {
         var digest = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes("secret")));
-        await using var world = await GrpcWorld.StartAsync(
-            cluster,
-            secure: security => security.ApiKeys = [$"ci:{digest}"]
+        await using var world = await GrpcWorld.StartAsync(cluster, secure: security =>
+            security.ApiKeys = [$"ci:{digest}"]
         );
         GrpcWorld.AddEcho(cluster, "gm-keys", "FP32");
         async Task<StatusCode> Infer(params (string Name, string Value)[] headers)
@@ -329,9 +327,8 @@ public sealed class GrpcSurfaceTests(GatewayCluster cluster)
     public async Task A_keys_role_and_models_hold_for_calls_and_for_each_message_until_it_is_revoked()
     {
         var digest = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes("root")));
-        await using var world = await GrpcWorld.StartAsync(
-            cluster,
-            secure: security => security.ApiKeys = [$"root:{digest}"]
+        await using var world = await GrpcWorld.StartAsync(cluster, secure: security =>
+            security.ApiKeys = [$"root:{digest}"]
         );
         GrpcWorld.AddEcho(cluster, "gm-mine", "FP32");
         GrpcWorld.AddEcho(cluster, "gm-theirs", "FP32");

@@ -83,14 +83,12 @@ public sealed class JobComparisonTests
 
         Assert.False(blocked.Promotion!.Promoted);
         Assert.DoesNotContain("mae_gain", blocked.Evaluation!.Metrics.Keys);
-        Assert.Contains(
-            blocked.Notes!,
-            note => note.Contains("fashion@2 differs", StringComparison.Ordinal)
+        Assert.Contains(blocked.Notes!, note =>
+            note.Contains("fashion@2 differs", StringComparison.Ordinal)
         );
         Assert.True(recovered.Promotion!.Promoted);
-        Assert.DoesNotContain(
-            recovered.Notes!,
-            note => note.Contains("differs", StringComparison.Ordinal)
+        Assert.DoesNotContain(recovered.Notes!, note =>
+            note.Contains("differs", StringComparison.Ordinal)
         );
     }
 
@@ -107,9 +105,8 @@ public sealed class JobComparisonTests
         var better = await job.PlayAsync(bias: 8, target: 8);
 
         Assert.False(worse.Promotion!.Promoted);
-        Assert.Contains(
-            worse.Notes!,
-            note => note.Contains("no better than the job's start", StringComparison.Ordinal)
+        Assert.Contains(worse.Notes!, note =>
+            note.Contains("no better than the job's start", StringComparison.Ordinal)
         );
         Assert.True(better.Promotion!.Promoted);
     }

@@ -12,21 +12,12 @@ namespace OrleansMl.Grains.Tests.Federated.Jobs;
 
 public sealed class RoundStateMachineTests
 {
-    private ScriptedJobHost _host = new(
-        JobWorld.Spec(
-            "job",
-            spec =>
-                spec with
+    private ScriptedJobHost _host = new(JobWorld.Spec("job", spec => spec with { Stop = new()
                 {
-                    Stop = new()
-                    {
-                        Rounds = 2,
-                        FailedRounds = 2,
-                        FailWithoutDevices = true,
-                    },
-                }
-        )
-    );
+                    Rounds = 2,
+                    FailedRounds = 2,
+                    FailWithoutDevices = true,
+                } }));
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

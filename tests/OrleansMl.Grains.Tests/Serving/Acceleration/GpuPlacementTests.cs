@@ -107,9 +107,8 @@ public sealed class GpuPlacementTests : IAsyncDisposable
         )
         {
             await SetAsync("a", device);
-            await WaitUntilAsync(
-                "a",
-                async () => await ListAsync() is [var only] && only == $"a silo-0 {expected}"
+            await WaitUntilAsync("a", async () =>
+                await ListAsync() is [var only] && only == $"a silo-0 {expected}"
             );
         }
         Assert.Equal(0, Service<ServingGpus>().All[0].ReservedBytes);

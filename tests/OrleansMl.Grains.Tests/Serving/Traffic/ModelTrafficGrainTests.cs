@@ -176,17 +176,12 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
         );
 
         Assert.Equal(CanaryPhase.RolledBack, (await StatusAsync(traffic)).Phase);
-        Assert.Contains(
-            cluster.Audit.Records,
-            entry =>
-                IsOfModel(entry)
-                && entry.Actor == "rule canary"
-                && entry.Action == "model.alias.move"
-                && entry.Outcome == AuditOutcome.Done
-                && entry.Detail.StartsWith(
-                    "champion: version 2 -> version 1",
-                    StringComparison.Ordinal
-                )
+        Assert.Contains(cluster.Audit.Records, entry =>
+            IsOfModel(entry)
+            && entry.Actor == "rule canary"
+            && entry.Action == "model.alias.move"
+            && entry.Outcome == AuditOutcome.Done
+            && entry.Detail.StartsWith("champion: version 2 -> version 1", StringComparison.Ordinal)
         );
         var model = (await cluster.Model(_model).GetAsync(GrainCluster.Cancel))!;
         Assert.Equal(1, model.Aliases["champion"]);

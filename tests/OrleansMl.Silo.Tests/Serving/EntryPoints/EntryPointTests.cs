@@ -46,13 +46,11 @@ public sealed class EntryPointTests(EntryPointSilo silo)
 
         // A "no" must cite its reason.
         Assert.DoesNotContain("no", Table[index]);
-        Assert.All(
-            Table[0].Zip(Table[index]).Skip(1),
-            cell =>
-                Assert.Equal(
-                    !cell.Second.StartsWith("no (", StringComparison.Ordinal),
-                    observed[cell.First]
-                )
+        Assert.All(Table[0].Zip(Table[index]).Skip(1), cell =>
+            Assert.Equal(
+                !cell.Second.StartsWith("no (", StringComparison.Ordinal),
+                observed[cell.First]
+            )
         );
     }
 
@@ -143,14 +141,12 @@ public sealed class EntryPointTests(EntryPointSilo silo)
         await EntryPointSilo.UntilAsync(async () =>
         {
             var page = await MetricsPage.ReadAsync(silo.Silo.Http, Token);
-            found = Array.Find(
-                outcomes,
-                outcome =>
-                    page.Sum(
-                        "oml_gateway_inference_duration_seconds_count",
-                        ("model", model),
-                        ("outcome", outcome)
-                    ) > 0
+            found = Array.Find(outcomes, outcome =>
+                page.Sum(
+                    "oml_gateway_inference_duration_seconds_count",
+                    ("model", model),
+                    ("outcome", outcome)
+                ) > 0
             );
             return found is not null;
         });

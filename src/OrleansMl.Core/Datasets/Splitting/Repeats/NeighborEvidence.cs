@@ -64,9 +64,8 @@ internal sealed class NeighborEvidence
         foreach (var column in varying.Where(column => _columns[column].Groups < counts.Length))
         {
             CountNeighbors(column, [column]);
-            var dependent = Array.FindAll(
-                varying,
-                other => _columns[column].Determines(_columns[other])
+            var dependent = Array.FindAll(varying, other =>
+                _columns[column].Determines(_columns[other])
             );
             if (dependent.Length > 1)
                 CountNeighbors(column, dependent);

@@ -93,9 +93,8 @@ public sealed class RepeatAnalysis
         ArgumentNullException.ThrowIfNull(counts);
         if (counts.Count < MinRowsForMultiplicity)
             return 1;
-        var divisor = counts.Aggregate(
-            BigInteger.Zero,
-            (common, count) => BigInteger.GreatestCommonDivisor(common, count)
+        var divisor = counts.Aggregate(BigInteger.Zero, (common, count) =>
+            BigInteger.GreatestCommonDivisor(common, count)
         );
         return divisor <= MaxMultiplicity ? (int)divisor : 1;
     }

@@ -79,14 +79,11 @@ public sealed class FixedPointSum : IDisposable
                     $"An update has {update.Values.Length} values, but aggregation expects {Elements}.",
                     nameof(updates)
                 );
-        workers.ForEach(
-            updates.Length == 0 ? 0 : _begun.Length,
-            window =>
-            {
-                var (offset, count) = RoundWindow.At(window, Elements);
-                AddTiles(offset, (int)offset, count, updates.Span, bits);
-            }
-        );
+        workers.ForEach(updates.Length == 0 ? 0 : _begun.Length, window =>
+        {
+            var (offset, count) = RoundWindow.At(window, Elements);
+            AddTiles(offset, (int)offset, count, updates.Span, bits);
+        });
     }
 
     /// <summary>Adds sums of the same scale, wrapping.</summary>

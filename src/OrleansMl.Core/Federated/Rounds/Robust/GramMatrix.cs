@@ -30,12 +30,10 @@ public sealed class GramMatrix
         Order = new int[count];
         for (var i = 0; i < count; i++)
             Order[i] = i;
-        Array.Sort(
-            Order,
-            (a, b) =>
-                this[a, a] != this[b, b]
-                    ? this[a, a].CompareTo(this[b, b])
-                    : fingerprints[a].CompareTo(fingerprints[b])
+        Array.Sort(Order, (a, b) =>
+            this[a, a] != this[b, b]
+                ? this[a, a].CompareTo(this[b, b])
+                : fingerprints[a].CompareTo(fingerprints[b])
         );
     }
 
@@ -77,23 +75,20 @@ public sealed class GramMatrix
         var length = (slices + max - 1) / max * GramStripe.Slice;
         var stripes = new GramStripe[length == 0 ? 0 : (updates.Elements + length - 1) / length];
         var idle = new ConcurrentBag<GramStripe.Scratch>();
-        workers.ForEach(
-            stripes.Length,
-            number =>
-            {
-                if (!idle.TryTake(out var scratch))
-                    scratch = new GramStripe.Scratch(updates.Count, length);
-                var begin = number * length;
-                stripes[number] = GramStripe.Of(
-                    updates,
-                    begin,
-                    Math.Min(begin + length, updates.Elements),
-                    scratch,
-                    cancellationToken
-                );
-                idle.Add(scratch);
-            }
-        );
+        workers.ForEach(stripes.Length, number =>
+        {
+            if (!idle.TryTake(out var scratch))
+                scratch = new GramStripe.Scratch(updates.Count, length);
+            var begin = number * length;
+            stripes[number] = GramStripe.Of(
+                updates,
+                begin,
+                Math.Min(begin + length, updates.Elements),
+                scratch,
+                cancellationToken
+            );
+            idle.Add(scratch);
+        });
         var products = new double[GramStripe.Pairs(updates.Count)];
         var fingerprints = new ulong[updates.Count];
         foreach (var stripe in stripes)

@@ -36,32 +36,29 @@ internal static class SortedColumns
     {
         var window = Window(chosen.Count, updates.Elements);
         var idle = new ConcurrentBag<Scratch>();
-        workers.ForEach(
-            (updates.Elements + window - 1) / window,
-            number =>
+        workers.ForEach((updates.Elements + window - 1) / window, number =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!idle.TryTake(out var scratch))
+                scratch = new Scratch(chosen.Count, window);
+            var offset = number * window;
+            var length = (int)Math.Min(window, updates.Elements - offset);
+            for (var row = 0; row < chosen.Count; row++)
+                updates.Read(chosen[row], offset, scratch.Values.AsSpan(row * window, length));
+            // The last tile may extend past the window; results from the stale values there are not written.
+            for (var column = 0; column < length; column += ColumnSort.Columns)
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                if (!idle.TryTake(out var scratch))
-                    scratch = new Scratch(chosen.Count, window);
-                var offset = number * window;
-                var length = (int)Math.Min(window, updates.Elements - offset);
-                for (var row = 0; row < chosen.Count; row++)
-                    updates.Read(chosen[row], offset, scratch.Values.AsSpan(row * window, length));
-                // The last tile may extend past the window; results from the stale values there are not written.
-                for (var column = 0; column < length; column += ColumnSort.Columns)
-                {
-                    ColumnSort.Load(scratch.Values, window, column, scratch.Tile);
-                    ColumnSort.Sort(scratch.Tile);
-                    reduce(
-                        scratch.Tile,
-                        chosen.Count,
-                        scratch.Results.AsSpan(column, ColumnSort.Columns)
-                    );
-                }
-                sink.Write(offset, scratch.Results.AsSpan(0, length));
-                idle.Add(scratch);
+                ColumnSort.Load(scratch.Values, window, column, scratch.Tile);
+                ColumnSort.Sort(scratch.Tile);
+                reduce(
+                    scratch.Tile,
+                    chosen.Count,
+                    scratch.Results.AsSpan(column, ColumnSort.Columns)
+                );
             }
-        );
+            sink.Write(offset, scratch.Results.AsSpan(0, length));
+            idle.Add(scratch);
+        });
     }
 
     /// <summary>Coordinates read at a time: a power of two, so a multiple of a tile's columns.</summary>

@@ -22,25 +22,22 @@ internal static class WeightedUpdates
     {
         var window = (int)Math.Min(Window, (updates.Elements + 7) / 8 * 8);
         var idle = new ConcurrentBag<(float[] Values, double[] Sums)>();
-        workers.ForEach(
-            (updates.Elements + Window - 1) / Window,
-            number =>
+        workers.ForEach((updates.Elements + Window - 1) / Window, number =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!idle.TryTake(out var scratch))
+                scratch = (new float[window], new double[window]);
+            var offset = number * Window;
+            var length = (int)Math.Min(Window, updates.Elements - offset);
+            scratch.Sums.AsSpan().Clear();
+            foreach (var (update, weight) in parts)
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                if (!idle.TryTake(out var scratch))
-                    scratch = (new float[window], new double[window]);
-                var offset = number * Window;
-                var length = (int)Math.Min(Window, updates.Elements - offset);
-                scratch.Sums.AsSpan().Clear();
-                foreach (var (update, weight) in parts)
-                {
-                    updates.Read(update, offset, scratch.Values.AsSpan(0, length));
-                    Add(scratch.Sums, scratch.Values, weight);
-                }
-                sink.Write(offset, scratch.Sums.AsSpan(0, length));
-                idle.Add(scratch);
+                updates.Read(update, offset, scratch.Values.AsSpan(0, length));
+                Add(scratch.Sums, scratch.Values, weight);
             }
-        );
+            sink.Write(offset, scratch.Sums.AsSpan(0, length));
+            idle.Add(scratch);
+        });
     }
 
     /// <summary>Adds the weighted values to the sums. Both spans have the same length, a multiple of 8.</summary>

@@ -34,8 +34,7 @@ internal sealed class RecurrentDirection
                     ),
             ]
             : defaultActivations;
-        _lengths =
-            op.Optional(4)?.Cast(DataType.Int64)
+        _lengths = op.Optional(4)?.Cast(DataType.Int64)
             ?? op.Shape().At(0).Apply("Expand", op.Shape().At(1));
         _steps = op.Shape().At(0).Positions().Reshape(-1, 1, 1);
 

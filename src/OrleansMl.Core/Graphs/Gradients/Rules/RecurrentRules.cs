@@ -10,10 +10,8 @@ internal static class RecurrentRules
         new()
         {
             ["GRU"] = op =>
-                JoinDirections(
-                    op,
-                    ["Sigmoid", "Tanh"],
-                    pass => Gru(pass, op.Flag("linear_before_reset"))
+                JoinDirections(op, ["Sigmoid", "Tanh"], pass =>
+                    Gru(pass, op.Flag("linear_before_reset"))
                 ),
             ["LSTM"] = op => JoinDirections(op, ["Sigmoid", "Tanh", "Tanh"], Lstm),
             ["RNN"] = op => JoinDirections(op, ["Tanh"], Rnn),

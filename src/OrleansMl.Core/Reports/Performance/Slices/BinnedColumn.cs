@@ -51,9 +51,8 @@ internal sealed class BinnedColumn
         ValueBins = _categories.Length;
 
         var bins = _categories.Index().ToDictionary(bin => bin.Item, bin => bin.Index);
-        Bins = Array.ConvertAll(
-            values,
-            value => (byte)(value is null ? MissingBin : bins.GetValueOrDefault(value, RareBin))
+        Bins = Array.ConvertAll(values, value =>
+            (byte)(value is null ? MissingBin : bins.GetValueOrDefault(value, RareBin))
         );
     }
 

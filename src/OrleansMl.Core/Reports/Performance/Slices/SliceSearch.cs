@@ -111,9 +111,8 @@ internal sealed class SliceSearch
         Math.Log(2 * (slice.Terms.Length == 1 ? _singles : _pairs)) - slice.Evidence;
 
     private int[] RowsOf(Candidate slice, int[] rows) =>
-        Array.FindAll(
-            rows,
-            row => slice.Terms.All(term => term.Range.Contains(_columns[term.Column].Bins[row]))
+        Array.FindAll(rows, row =>
+            slice.Terms.All(term => term.Range.Contains(_columns[term.Column].Bins[row]))
         );
 
     /// <summary>Opens the bounds of ranges that only fit noise, as long as the slice stays significant.</summary>

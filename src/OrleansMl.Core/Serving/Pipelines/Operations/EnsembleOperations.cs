@@ -14,15 +14,13 @@ internal static class EnsembleOperations
 
     /// <summary>The weighted mean, element by element; FP32 and FP64.</summary>
     public static RowOperation Average(PipelineValueType type, IReadOnlyList<double> weights) =>
-        RowOperation.One(
-            type,
-            (inputs, _) =>
-                (
-                    [.. inputs[0].Shape.Skip(1)],
-                    type.Datatype == "FP64"
-                        ? Average<double>(inputs, weights)
-                        : Average<float>(inputs, weights)
-                )
+        RowOperation.One(type, (inputs, _) =>
+            (
+                [.. inputs[0].Shape.Skip(1)],
+                type.Datatype == "FP64"
+                    ? Average<double>(inputs, weights)
+                    : Average<float>(inputs, weights)
+            )
         );
 
     /// <summary>Selects the value with the highest total weight. Ties go to the earliest member.</summary>

@@ -14,13 +14,11 @@ internal static class NumberOperations
 {
     /// <summary>Applies softmax along the last dimension; FP32 and FP64.</summary>
     public static RowOperation Softmax(PipelineValueType type) =>
-        RowOperation.One(
-            type,
-            (inputs, _) =>
-                (
-                    Inner(inputs[0]),
-                    type.Datatype == "FP64" ? Softmax<double>(inputs[0]) : Softmax<float>(inputs[0])
-                )
+        RowOperation.One(type, (inputs, _) =>
+            (
+                Inner(inputs[0]),
+                type.Datatype == "FP64" ? Softmax<double>(inputs[0]) : Softmax<float>(inputs[0])
+            )
         );
 
     /// <summary>Returns the index of each row's maximum (the first on ties), as INT64 or as its label.</summary>
@@ -46,63 +44,48 @@ internal static class NumberOperations
         );
 
     public static RowOperation Threshold(PipelineValueType type, double at) =>
-        RowOperation.One(
-            type with
-            {
-                Datatype = "BOOL",
-            },
-            (inputs, _) =>
-            {
-                ClassScores.Require(inputs[0]);
-                return (
-                    Inner(inputs[0]),
-                    [.. TensorValues.Numbers(inputs[0]).Select(n => n >= at ? (byte)1 : (byte)0)]
-                );
-            }
-        );
+        RowOperation.One(type with { Datatype = "BOOL" }, (inputs, _) =>
+        {
+            ClassScores.Require(inputs[0]);
+            return (
+                Inner(inputs[0]),
+                [.. TensorValues.Numbers(inputs[0]).Select(n => n >= at ? (byte)1 : (byte)0)]
+            );
+        });
 
     /// <summary>Converts any numeric type to FP32, then multiplies and adds in FP32.</summary>
     public static RowOperation Scale(PipelineValueType type, double multiply, double add) =>
-        RowOperation.One(
-            type with
-            {
-                Datatype = "FP32",
-            },
-            (inputs, _) =>
-            {
-                var numbers = TensorValues.Numbers(inputs[0]);
-                var scaled = new float[numbers.Length];
-                TensorPrimitives.ConvertSaturating<double, float>(numbers, scaled);
-                TensorPrimitives.Multiply(scaled, (float)multiply, scaled);
-                TensorPrimitives.Add(scaled, (float)add, scaled);
-                return (Inner(inputs[0]), MemoryMarshal.AsBytes(scaled.AsSpan()).ToArray());
-            }
-        );
+        RowOperation.One(type with { Datatype = "FP32" }, (inputs, _) =>
+        {
+            var numbers = TensorValues.Numbers(inputs[0]);
+            var scaled = new float[numbers.Length];
+            TensorPrimitives.ConvertSaturating<double, float>(numbers, scaled);
+            TensorPrimitives.Multiply(scaled, (float)multiply, scaled);
+            TensorPrimitives.Add(scaled, (float)add, scaled);
+            return (Inner(inputs[0]), MemoryMarshal.AsBytes(scaled.AsSpan()).ToArray());
+        });
 
     public static RowOperation Select(PipelineValueType type, IReadOnlyList<int> columns) =>
-        RowOperation.One(
-            new PipelineValueType(type.Datatype, [columns.Count]),
-            (inputs, rows) =>
+        RowOperation.One(new PipelineValueType(type.Datatype, [columns.Count]), (inputs, rows) =>
+        {
+            var size = TensorDatatypes.SizeOf(type.Datatype)!.Value;
+            var data = inputs[0].Data.Span;
+            var width = rows == 0 ? 0 : data.Length / rows / size;
+            var selected = new byte[rows * columns.Count * size];
+            for (var row = 0; row < rows; row++)
             {
-                var size = TensorDatatypes.SizeOf(type.Datatype)!.Value;
-                var data = inputs[0].Data.Span;
-                var width = rows == 0 ? 0 : data.Length / rows / size;
-                var selected = new byte[rows * columns.Count * size];
-                for (var row = 0; row < rows; row++)
+                for (var i = 0; i < columns.Count; i++)
                 {
-                    for (var i = 0; i < columns.Count; i++)
-                    {
-                        if (columns[i] >= width)
-                            throw new InvalidInputException(
-                                $"The 'select' step asks for column index {columns[i]}, but its input '{inputs[0].Name}' has only {Plurals.Count(width, "column")}. Indexes start at 0."
-                            );
-                        data.Slice(((row * width) + columns[i]) * size, size)
-                            .CopyTo(selected.AsSpan(((row * columns.Count) + i) * size));
-                    }
+                    if (columns[i] >= width)
+                        throw new InvalidInputException(
+                            $"The 'select' step asks for column index {columns[i]}, but its input '{inputs[0].Name}' has only {Plurals.Count(width, "column")}. Indexes start at 0."
+                        );
+                    data.Slice(((row * width) + columns[i]) * size, size)
+                        .CopyTo(selected.AsSpan(((row * columns.Count) + i) * size));
                 }
-                return ([columns.Count], selected);
             }
-        );
+            return ([columns.Count], selected);
+        });
 
     public static RowOperation Constant(string datatype, IReadOnlyList<double> values)
     {
@@ -113,16 +96,13 @@ internal static class NumberOperations
             "INT32" => Bytes(values.Select(v => (int)v)),
             _ => Bytes(values.Select(v => (long)v)),
         };
-        return RowOperation.One(
-            new PipelineValueType(datatype, [values.Count]),
-            (_, rows) =>
-            {
-                var all = new byte[rows * one.Length];
-                for (var row = 0; row < rows; row++)
-                    one.CopyTo(all, row * one.Length);
-                return ([values.Count], all);
-            }
-        );
+        return RowOperation.One(new PipelineValueType(datatype, [values.Count]), (_, rows) =>
+        {
+            var all = new byte[rows * one.Length];
+            for (var row = 0; row < rows; row++)
+                one.CopyTo(all, row * one.Length);
+            return ([values.Count], all);
+        });
     }
 
     public static byte[] Bytes<T>(IEnumerable<T> values)

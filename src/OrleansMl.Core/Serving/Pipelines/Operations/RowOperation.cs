@@ -16,15 +16,11 @@ internal sealed record RowOperation(
     public static RowOperation One(
         PipelineValueType type,
         Func<IReadOnlyList<InferenceTensor>, int, (IReadOnlyList<long> Inner, byte[] Data)> run
-    ) =>
-        new(
-            [(Output, type)],
-            (inputs, rows) =>
-            {
-                var (inner, data) = run(inputs, rows);
-                return [Tensor(Output, type.Datatype, rows, inner, data)];
-            }
-        );
+    ) => new([(Output, type)], (inputs, rows) =>
+        {
+            var (inner, data) = run(inputs, rows);
+            return [Tensor(Output, type.Datatype, rows, inner, data)];
+        });
 
     public static InferenceTensor Tensor(
         string name,

@@ -109,8 +109,8 @@ internal static class VocabularyPlanner
             config,
             column
         );
-        var counts =
-            counted ?? TagTexts.Count(column.Train, separator).ToDictionary(StringComparer.Ordinal);
+        var counts = counted
+            ?? TagTexts.Count(column.Train, separator).ToDictionary(StringComparer.Ordinal);
         var tags = MostFrequent(counts, keys.MinCount, keys.MaxValues);
         if (tags.Count == 0)
             return column.Reading.Reject<TagsTransform>(

@@ -211,8 +211,7 @@ internal static class TextDefaults
                 TextPreprocessing.BinaryBuckets,
                 MaxBuckets
             );
-        var buckets =
-            keys.Places
+        var buckets = keys.Places
             ?? (
                 isTfIdf
                     ? 1 << BitOperations.Log2((ulong)affordable)
@@ -223,8 +222,8 @@ internal static class TextDefaults
             Weighting = isTfIdf ? TextWeighting.Tfidf : TextWeighting.Binary,
             Places = buckets,
             Ngrams = keys.Ngrams ?? (isTfIdf && buckets >= MaxBuckets ? 2 : 1),
-            CharacterNgrams =
-                keys.CharacterNgrams ?? (isTfIdf && buckets >= MinBucketsForCharacters),
+            CharacterNgrams = keys.CharacterNgrams
+                ?? (isTfIdf && buckets >= MinBucketsForCharacters),
         };
     }
 
@@ -232,11 +231,9 @@ internal static class TextDefaults
         keys with
         {
             Weighting = keys.VocabularySize is null ? WeightingOf(earlier) : TextWeighting.Tfidf,
-            VocabularySize =
-                keys.VocabularySize
+            VocabularySize = keys.VocabularySize
                 ?? (earlier.HasVocabulary && keys.Places is null ? earlier.MaxTerms : null),
-            Places =
-                keys.Places
+            Places = keys.Places
                 ?? (
                     earlier.HasVocabulary || keys.VocabularySize is not null ? null : earlier.Width
                 ),

@@ -51,8 +51,7 @@ internal static class TensorInputPlanner
             );
 
         var configured = (feature.Preprocessing as TensorPreprocessing)?.PadValue;
-        var padValue =
-            configured
+        var padValue = configured
             ?? TensorTransform.DefaultPadValue(
                 tensor.Name,
                 range is { High: > byte.MaxValue, Low: < 0 }

@@ -34,9 +34,8 @@ internal sealed record LinearizedMetric(
             return null;
 
         var ratio = rows.Sum(numerator) / total;
-        var influence = Array.ConvertAll(
-            rows,
-            row => (numerator(row) - (ratio * denominator(row))) / total
+        var influence = Array.ConvertAll(rows, row =>
+            (numerator(row) - (ratio * denominator(row))) / total
         );
         return new LinearizedMetric(name, ratio, influence, total);
     }

@@ -124,8 +124,7 @@ internal static class TokenClassificationPlanner
     )
     {
         var source = request.Graph.Source;
-        var states =
-            (own is null ? null : FinalLayer.Find(source.Index, own.Tensor)?.Features)
+        var states = (own is null ? null : FinalLayer.Find(source.Index, own.Tensor)?.Features)
             ?? Array.Find(StateNames, name => source.Index.ProducerOf(name) is not null)
             ?? source
                 .Index.NodesFor(source.FloatOutputs)

@@ -107,9 +107,8 @@ public sealed class Backtest
     {
         int[] all = [.. Enumerable.Range(0, Points.Length)];
         var ofFold = Prefer(all, point => fold is null || Origins[point.Origin].Fold == fold);
-        var scored = Prefer(
-            Array.FindAll(ofFold, i => Points[i].Scale > 0),
-            point => point.IsIntermittent == isIntermittent
+        var scored = Prefer(Array.FindAll(ofFold, i => Points[i].Scale > 0), point =>
+            point.IsIntermittent == isIntermittent
         );
         var methods = _plan.Methods.Where(method => Forecasts[(int)method].Length > 0).ToList();
 

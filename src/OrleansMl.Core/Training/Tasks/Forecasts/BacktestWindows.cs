@@ -29,8 +29,7 @@ public sealed class BacktestWindows
         var median = OrderStatistics.Median([.. series.Select(each => (double)each.Length)]);
         var affordable =
             Math.Min(MaxFraction * median, (double)MaxPoints / series.Count) / plan.Horizon;
-        Count =
-            plan.Backtests
+        Count = plan.Backtests
             ?? Math.Max(
                 1,
                 Math.Min(

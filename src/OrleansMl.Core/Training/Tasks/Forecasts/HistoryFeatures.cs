@@ -87,8 +87,7 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
     /// <exception cref="InvalidInputException">The time lies between two steps or beyond the horizon, or the series' rows are invalid.</exception>
     public ForecastRow Locate(string key, long time)
     {
-        var index =
-            _grid.IndexOf(time)
+        var index = _grid.IndexOf(time)
             ?? throw new InvalidInputException(
                 $"{_grid.Format(time)} is not a step of the model's series, whose times are {_grid.Describe()} apart, such as {_grid.Format(_grid.Anchor)}."
             );

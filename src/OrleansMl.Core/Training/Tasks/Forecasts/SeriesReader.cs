@@ -305,8 +305,8 @@ public sealed class SeriesReader(ForecastPlan plan)
             return own;
 
         var indexes = rows.Select(row => grid.IndexOf(row.Time)).ToList();
-        var longestGap =
-            indexes.Zip(indexes.Skip(1), (earlier, later) => later - earlier - 1).Max() ?? 0;
+        var longestGap = indexes.Zip(indexes.Skip(1), (earlier, later) => later - earlier - 1).Max()
+            ?? 0;
         var isUnusual = silence > 2 * longestGap;
         var stop = $"its rows end at {grid.Format(rows[^1].Time)}, before those of other series";
         if (plan.Gaps is not GapValue.Zero)

@@ -40,11 +40,8 @@ internal sealed class SeriesRepair(
     public void Apply(string key, List<Observation> rows, long? farFuture)
     {
         var distant = Remove(rows, row => row.Time >= farFuture);
-        var between = Remove(
-            rows,
-            row =>
-                (trainedOn is not null || row.Import > firstImport)
-                && grid.IndexOf(row.Time) is null
+        var between = Remove(rows, row =>
+            (trainedOn is not null || row.Import > firstImport) && grid.IndexOf(row.Time) is null
         );
         Misfits += between.Count;
         if (plan.Duplicates is DuplicateRule.Reject or DuplicateRule.Last)

@@ -193,8 +193,7 @@ internal static class RerankingPlanner
             return null;
         }
 
-        var own =
-            earlier
+        var own = earlier
             ?? signature
                 .Outputs.FirstOrDefault(output =>
                     output is { Name: "scores", Datatype: "FP32", Shape: [_, 1] }

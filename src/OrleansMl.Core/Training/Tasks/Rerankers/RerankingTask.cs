@@ -53,14 +53,14 @@ internal sealed class RerankingTask : GraphTask
         ];
 
         return pairs
-                .Select(names =>
-                    names
-                        .SelectMany(name =>
-                            texts.Where(column => GraphColumns.Matches(name, column.Name))
-                        )
-                        .ToList()
-                )
-                .FirstOrDefault(named => named.Count == 2)
+            .Select(names =>
+                names
+                    .SelectMany(name =>
+                        texts.Where(column => GraphColumns.Matches(name, column.Name))
+                    )
+                    .ToList()
+            )
+            .FirstOrDefault(named => named.Count == 2)
             ??
             [
                 .. texts.OrderBy(column =>

@@ -16,8 +16,7 @@ internal sealed record SegmentationLayer(string Features, string? Logits, int Ch
     public static SegmentationLayer? Find(TrainableGraph source, MaskOutput? own)
     {
         var index = source.Index;
-        var map =
-            own?.Tensor
+        var map = own?.Tensor
             ?? index
                 .NodesFor(source.FloatOutputs)
                 .LastOrDefault(node => PoolsPositions(source, node))
@@ -40,8 +39,7 @@ internal sealed record SegmentationLayer(string Features, string? Logits, int Ch
         var convolution = index.ProducerOf(last) is { OpType: "Conv" or "ConvTranspose" } node
             ? node
             : null;
-        var features =
-            convolution?.Input[0]
+        var features = convolution?.Input[0]
             ?? FeaturesOfLinear(index, last)
             ?? Skip(index, map, "Identity", "Cast");
         if (own is not null)

@@ -109,8 +109,8 @@ internal static class SegmentationPlanner
     {
         var found = column.MaskValues ?? [];
         var isFineTuned = request.Start.Plan.Graph?.Objective is SemanticSegmentation;
-        var merges =
-            request.Output.MergeInstances ?? column.Annotations is ColumnAnnotations.BlackAndWhite;
+        var merges = request.Output.MergeInstances
+            ?? column.Annotations is ColumnAnnotations.BlackAndWhite;
         var output =
             merges || isFineTuned
                 ? request.Output

@@ -115,10 +115,8 @@ internal sealed record DeletionVector(
         var bytes = new byte[text.Length / DigitsPerWord * sizeof(uint)];
         foreach (var (index, digits) in text.Chunk(DigitsPerWord).Index())
         {
-            var word = digits.Aggregate(
-                0L,
-                (value, digit) =>
-                    (value * Z85Digits.Length) + Z85Digits.IndexOf(digit, StringComparison.Ordinal)
+            var word = digits.Aggregate(0L, (value, digit) =>
+                (value * Z85Digits.Length) + Z85Digits.IndexOf(digit, StringComparison.Ordinal)
             );
             BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(index * sizeof(uint)), (uint)word);
         }

@@ -48,8 +48,7 @@ internal sealed partial class DeltaLogFiles
         var checkpointed = newest?.Key.Version ?? -1;
         if (Version < 0)
             throw Incomplete("any commit");
-        Commits =
-            FindCommitsAfter(checkpointed)
+        Commits = FindCommitsAfter(checkpointed)
             ?? throw Incomplete(Invariant($"the commit of version {FindGap(checkpointed)}"));
     }
 

@@ -114,8 +114,7 @@ internal sealed class DeltaTable
 
         foreach (var (column, value) in PartitionColumn.Parse(folders))
         {
-            var field =
-                Schema.Partitions.FirstOrDefault(field => field.Name == column)
+            var field = Schema.Partitions.FirstOrDefault(field => field.Name == column)
                 ?? throw NoPartition();
             var wanted = DeltaTypes.Parse(field, value, Name);
             Files =
@@ -194,10 +193,8 @@ internal sealed class DeltaTable
         return await OffPool.RunAsync(
             () =>
                 files
-                    .Zip(
-                        paths,
-                        (file, path) =>
-                            DeltaActions.Read($"{folder.Name}/{file.Key}", path, cancellationToken)
+                    .Zip(paths, (file, path) =>
+                        DeltaActions.Read($"{folder.Name}/{file.Key}", path, cancellationToken)
                     )
                     .ToList(),
             cancellationToken

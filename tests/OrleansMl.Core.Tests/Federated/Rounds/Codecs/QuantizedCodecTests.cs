@@ -21,9 +21,8 @@ public sealed class QuantizedCodecTests
         {
             var places = Enumerable.Range(blocks[block - 1], blocks[block] - blocks[block - 1]);
             var level = places.Max(i => Math.Abs(delta[i])) / ((1 << (bits - 1)) - 1);
-            Assert.All(
-                places,
-                i => Assert.InRange(Math.Abs(sent[i] - delta[i]), 0, level * 1.0001f)
+            Assert.All(places, i =>
+                Assert.InRange(Math.Abs(sent[i] - delta[i]), 0, level * 1.0001f)
             );
         }
     }

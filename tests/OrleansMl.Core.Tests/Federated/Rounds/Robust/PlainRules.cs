@@ -12,9 +12,8 @@ internal static class PlainRules
     public static double[] TrimmedMean(IReadOnlyList<float[]> updates, decimal share)
     {
         var trimmed = (int)(share * updates.Count);
-        return ByColumn(
-            updates,
-            column => column.Order().Skip(trimmed).SkipLast(trimmed).Average()
+        return ByColumn(updates, column =>
+            column.Order().Skip(trimmed).SkipLast(trimmed).Average()
         );
     }
 
@@ -31,18 +30,15 @@ internal static class PlainRules
             left.Remove(best);
             chosen.Add(best);
         }
-        return ByColumn(
-            chosen,
-            column =>
-            {
-                var median = Middle([.. column.Order()]);
-                return column
-                    .OrderBy(value => Math.Abs(value - median))
-                    .ThenBy(static value => value)
-                    .Take(chosen.Count - (2 * byzantine))
-                    .Average();
-            }
-        );
+        return ByColumn(chosen, column =>
+        {
+            var median = Middle([.. column.Order()]);
+            return column
+                .OrderBy(value => Math.Abs(value - median))
+                .ThenBy(static value => value)
+                .Take(chosen.Count - (2 * byzantine))
+                .Average();
+        });
     }
 
     /// <summary>Weiszfeld's steps on the point itself.</summary>

@@ -36,9 +36,8 @@ internal static class SampleUpdates
                 .Range(0, honest + attackers)
                 .Select(i =>
                     Normal(elements, random)
-                        .Zip(
-                            shared,
-                            (own, common) => (common + (0.1f * own)) * (i < honest ? 1 : factor)
+                        .Zip(shared, (own, common) =>
+                            (common + (0.1f * own)) * (i < honest ? 1 : factor)
                         )
                         .ToArray()
                 ),

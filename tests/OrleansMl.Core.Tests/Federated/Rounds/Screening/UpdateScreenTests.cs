@@ -87,9 +87,8 @@ public sealed class UpdateScreenTests
                 Metrics = new Dictionary<string, double> { ["accuracy"] = double.NaN },
             },
         ];
-        Assert.All(
-            impossible,
-            facts => Assert.Equal(UpdateRefusals.Facts, screen.Screen(facts, Norm(1)).Refusal)
+        Assert.All(impossible, facts =>
+            Assert.Equal(UpdateRefusals.Facts, screen.Screen(facts, Norm(1)).Refusal)
         );
     }
 

@@ -16,14 +16,11 @@ public sealed class ServerStrategyTests
     [InlineData("fedavg")]
     [InlineData("fedprox")]
     public void The_mean_weighted_by_examples_is_added(string type) =>
-        Compare(
-            RoundWorld.Strategy(type, null, ("learning_rate", 0.7)),
-            (w, sent, _) =>
-            {
-                for (var i = 0; i < w.Length; i++)
-                    w[i] += 0.7 * Mean(sent, i);
-            }
-        );
+        Compare(RoundWorld.Strategy(type, null, ("learning_rate", 0.7)), (w, sent, _) =>
+        {
+            for (var i = 0; i < w.Length; i++)
+                w[i] += 0.7 * Mean(sent, i);
+        });
 
     [Theory]
     [InlineData(38, false)]
@@ -124,20 +121,17 @@ public sealed class ServerStrategyTests
 
     [Fact]
     public void FedNova_normalizes_updates_by_their_steps() =>
-        Compare(
-            RoundWorld.Strategy("fednova"),
-            (w, sent, _) =>
+        Compare(RoundWorld.Strategy("fednova"), (w, sent, _) =>
+        {
+            double all = sent.Sum(s => s.Examples);
+            var steps = sent.Sum(s => s.Examples / all * s.Steps);
+            for (var i = 0; i < w.Length; i++)
             {
-                double all = sent.Sum(s => s.Examples);
-                var steps = sent.Sum(s => s.Examples / all * s.Steps);
-                for (var i = 0; i < w.Length; i++)
-                {
-                    // d = −Δ/a; w −= τ Σ p d
-                    var direction = sent.Sum(s => s.Examples / all * (-s.Delta[i] / s.Steps));
-                    w[i] -= steps * direction;
-                }
+                // d = −Δ/a; w −= τ Σ p d
+                var direction = sent.Sum(s => s.Examples / all * (-s.Delta[i] / s.Steps));
+                w[i] -= steps * direction;
             }
-        );
+        });
 
     [Theory]
     [InlineData(0)]
@@ -164,15 +158,11 @@ public sealed class ServerStrategyTests
 
     [Fact]
     public void FedBuff_weighs_old_updates_less() =>
-        Compare(
-            RoundWorld.Strategy("fedbuff", null, ("learning_rate", 0.9)),
-            (w, sent, _) =>
-            {
-                for (var i = 0; i < w.Length; i++)
-                    w[i] +=
-                        0.9 / sent.Length * sent.Sum(s => s.Delta[i] / Math.Sqrt(1 + s.Staleness));
-            }
-        );
+        Compare(RoundWorld.Strategy("fedbuff", null, ("learning_rate", 0.9)), (w, sent, _) =>
+        {
+            for (var i = 0; i < w.Length; i++)
+                w[i] += 0.9 / sent.Length * sent.Sum(s => s.Delta[i] / Math.Sqrt(1 + s.Staleness));
+        });
 
     [Fact]
     public void Scaffold_moves_its_control_variate_by_the_fraction_of_devices_and_sends_it_with_the_weights()

@@ -32,8 +32,8 @@ internal sealed class GridDetection(
     public TimeGrid Find()
     {
         var configured = plan.Step is null ? null : StepSetting.Parse(plan.Step);
-        var farFuture =
-            StrayRows.FindFarFuture(series, plan.Horizon, _areDates, configured) ?? long.MaxValue;
+        var farFuture = StrayRows.FindFarFuture(series, plan.Horizon, _areDates, configured)
+            ?? long.MaxValue;
         long[] times = [.. RowsBefore(farFuture).Select(row => row.Time).Distinct().Order()];
         if (times.Length < 2)
             throw NoSteps();

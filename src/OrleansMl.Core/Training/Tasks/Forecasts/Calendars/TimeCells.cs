@@ -78,8 +78,8 @@ internal sealed class TimeCells(ForecastPlan plan)
             return null;
 
         // Appended files may write their periods in another way, which serving has already accepted.
-        var notation =
-            Find(rows) ?? (IsNumeric ? null : Find(rows.Where(row => row.Import == firstImport)));
+        var notation = Find(rows)
+            ?? (IsNumeric ? null : Find(rows.Where(row => row.Import == firstImport)));
         if (notation is not null || IsNumeric || _texts.Count == 0)
             return notation;
 

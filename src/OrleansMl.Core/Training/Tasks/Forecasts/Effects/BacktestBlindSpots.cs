@@ -93,9 +93,8 @@ public sealed class BacktestBlindSpots(
                     .Where(float.IsFinite)
                     .Distinct(),
             ];
-            var effects = Array.ConvertAll(
-                cells,
-                cell => curve.Sum(each => each.Coefficient * each.Term.Of(cell))
+            var effects = Array.ConvertAll(cells, cell =>
+                curve.Sum(each => each.Coefficient * each.Term.Of(cell))
             );
             return cells.Length == 0
                 ? 0

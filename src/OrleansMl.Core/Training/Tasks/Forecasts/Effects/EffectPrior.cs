@@ -70,9 +70,8 @@ public sealed record EffectPrior(
     internal double Infer(double distance)
     {
         var observed = Quantiles[Quantiles.Length / 2] + distance;
-        var losses = Array.ConvertAll(
-            Quantiles,
-            effect => Math.Pow(observed - effect, 2) / (2 * Noise)
+        var losses = Array.ConvertAll(Quantiles, effect =>
+            Math.Pow(observed - effect, 2) / (2 * Noise)
         );
         var least = losses.Min();
         var weights = Array.ConvertAll(losses, loss => Math.Exp(least - loss));
