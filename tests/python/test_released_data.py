@@ -92,7 +92,11 @@ class Replay:
             body, content_type = step["text"].encode(), step["type"]
         else:
             body, content_type = step.get("body"), "application/json"
-        self.send(step.get("method", "POST"), step["path"], body, content_type=content_type)
+
+        key = None
+        if step["path"] == "/fl/v1/devices":
+            key = self.send("POST", "/api/v1/federated/enrolments", {})[1]["token"]
+        self.send(step.get("method", "POST"), step["path"], body, key, content_type)
 
     def wait_for_run(self, run):
         while self.send("GET", f"/api/v1/runs/{run}")[1].get("phase") in ("queued", "running", "registering"):

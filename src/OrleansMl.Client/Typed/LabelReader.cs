@@ -291,6 +291,7 @@ internal sealed class LabelReader<TLabel>
         {
             return (TLabel)(
                 Type == typeof(Half) ? (Half)number
+                : Type == typeof(decimal) ? DecimalDigits.ToDecimal(number)
                 : RowMember.IsTime(Type) ? Cells.ToTime(number, Type)
                 : Convert.ChangeType(number, Type, CultureInfo.InvariantCulture)
             );

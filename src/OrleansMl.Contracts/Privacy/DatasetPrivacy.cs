@@ -18,8 +18,10 @@ public sealed record DatasetPrivacy
     public IReadOnlyList<BudgetCharge> Charges { get; init; } = [];
 
     /// <summary>The total ε that training runs have spent from the dataset's privacy budget.</summary>
-    public double SpentEpsilon => (double)Charges.Sum(charge => (decimal)charge.Epsilon);
+    public double SpentEpsilon =>
+        (double)Charges.Sum(charge => DecimalDigits.ToDecimal(charge.Epsilon));
 
     /// <summary>The total δ that training runs have spent from the dataset's privacy budget.</summary>
-    public double SpentDelta => (double)Charges.Sum(charge => (decimal)charge.Delta);
+    public double SpentDelta =>
+        (double)Charges.Sum(charge => DecimalDigits.ToDecimal(charge.Delta));
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Datasets;
@@ -48,7 +49,11 @@ internal static class EventTimes
         for (var row = 0; row < dates.Integers!.Length; row++)
         {
             decimal? number = values.Numbers is { } numbers
-                ? (Math.Abs(numbers[row]) < long.MaxValue ? (decimal)numbers[row] : null)
+                ? (
+                    Math.Abs(numbers[row]) < long.MaxValue
+                        ? DecimalDigits.ToDecimal(numbers[row])
+                        : null
+                )
                 : (values.Missing?[row] == true ? null : values.Integers![row]);
             if (number is { } unix && FromNumber(unix) is { } time)
                 dates.Integers[row] = time;
@@ -66,7 +71,9 @@ internal static class EventTimes
             return TimeSpan.MicrosecondsPerSecond;
 
         var newest = FindNewest(table, column);
-        return newest is > 0 and < long.MaxValue ? FindUnitsPerSecond((decimal)newest) ?? 1 : 1;
+        return newest is > 0 and < long.MaxValue
+            ? FindUnitsPerSecond(DecimalDigits.ToDecimal(newest.Value)) ?? 1
+            : 1;
     }
 
     /// <summary>Returns the largest value of a table's column of times, in its unit.</summary>

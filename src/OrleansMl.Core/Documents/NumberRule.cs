@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using OrleansMl.Contracts;
 
 namespace OrleansMl.Core.Documents;
 
@@ -30,7 +31,7 @@ internal sealed class NumberRule(
         new()
         {
             ["type"] = "number",
-            [aboveMinimum ? "exclusiveMinimum" : "minimum"] = (decimal)minimum,
-            [belowMaximum ? "exclusiveMaximum" : "maximum"] = (decimal)maximum,
+            [aboveMinimum ? "exclusiveMinimum" : "minimum"] = DecimalDigits.ToDecimal(minimum),
+            [belowMaximum ? "exclusiveMaximum" : "maximum"] = DecimalDigits.ToDecimal(maximum),
         };
 }

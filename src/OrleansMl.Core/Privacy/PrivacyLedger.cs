@@ -40,7 +40,10 @@ public static class PrivacyLedger
     {
         ArgumentNullException.ThrowIfNull(privacy);
         var left = GetRemaining(privacy, privacy.Policy);
-        if ((decimal)epsilon > left.Epsilon || (decimal)delta > left.Delta)
+        if (
+            DecimalDigits.ToDecimal(epsilon) > left.Epsilon
+            || DecimalDigits.ToDecimal(delta) > left.Delta
+        )
             throw new ConflictException(
                 $"The privacy budget of dataset '{dataset}' has epsilon {left.Epsilon:0.##########} and delta {left.Delta:0.##########} left, but the run needs epsilon {epsilon} and delta {delta:0.##########}. Lower epsilon or delta under 'privacy' in the training configuration, or ask the dataset's owner to raise the budget."
             );
@@ -76,8 +79,8 @@ public static class PrivacyLedger
     {
         ArgumentNullException.ThrowIfNull(policy);
         return (
-            (decimal)policy.Epsilon - (decimal)privacy.SpentEpsilon,
-            (decimal)policy.Delta - (decimal)privacy.SpentDelta
+            DecimalDigits.ToDecimal(policy.Epsilon) - DecimalDigits.ToDecimal(privacy.SpentEpsilon),
+            DecimalDigits.ToDecimal(policy.Delta) - DecimalDigits.ToDecimal(privacy.SpentDelta)
         );
     }
 }

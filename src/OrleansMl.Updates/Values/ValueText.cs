@@ -15,6 +15,7 @@ public static partial class ValueText
     // A double holds every integer below this one.
     private const long ExactIntegers = 1L << 53;
     private const int LongestDate = 64;
+    private const int HourStart = 11;
 
     private static readonly char[] Padding =
     [
@@ -123,10 +124,15 @@ public static partial class ValueText
         if (text.Length > LongestDate)
             return null;
 
+        if (!Ascii.IsValid(text) || Nanoseconds().IsMatch(text))
+            text = Nanoseconds().Replace(Normalize(text.ToString()), "");
+
+        // .NET reads 24:00 as the next midnight, but the other SDKs do not.
+        if (text.Length > HourStart && text[HourStart..].StartsWith("24"))
+            return null;
+
         return DateTime.TryParseExact(
-            Ascii.IsValid(text) && !Nanoseconds().IsMatch(text)
-                ? text
-                : Nanoseconds().Replace(Normalize(text.ToString()), ""),
+            text,
             DateFormats,
             CultureInfo.InvariantCulture,
             DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,

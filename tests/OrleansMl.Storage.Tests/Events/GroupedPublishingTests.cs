@@ -69,7 +69,7 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
         await blocker.CloseAsync();
 
         await Assert.ThrowsAsync<Npgsql.PostgresException>(() => bad);
-        await Assert.ThrowsAsync<EncoderFallbackException>(() => notUnicode);
+        await Assert.ThrowsAsync<InvalidCastException>(() => notUnicode);
         await Task.WhenAll(before, after);
         Assert.True((await repeated)[0].Duplicate);
         Assert.Equal("first a b", await ListAsync());

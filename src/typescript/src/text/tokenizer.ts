@@ -97,7 +97,9 @@ function addedTokenSplitter(tokens: Config[], normalize: Normalizer): AddedToken
         longestFirst.map((content) => compilePattern({ String: content }).source).join("|") || "(?!)",
         "gu",
     );
-    const [endsWord, startsWord] = [new RegExp(`[${WORD_CHARACTERS}]$`, "u"), new RegExp(`^[${WORD_CHARACTERS}]`, "u")];
+    // Without the lookbehind, the V8 of Node.js 26 misses a last letter that is a surrogate pair.
+    const endsWord = new RegExp(`(?<=[${WORD_CHARACTERS}])$`, "u");
+    const startsWord = new RegExp(`^[${WORD_CHARACTERS}]`, "u");
 
     return (text) => {
         const segments: (string | number)[] = [];
