@@ -24,7 +24,7 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
         {
             release.Task.Wait(Cancel);
             return Interlocked.Increment(ref reads) == 1
-                ? throw new IOException("The database is away.")
+                ? throw new IOException("The database is unavailable.")
                 : Parcels(0, 300, limit: 500);
         });
         var model = PredictorOf(first);
@@ -33,7 +33,7 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
         var ready = model.WaitUntilReadyAsync(Cancel);
         release.SetResult();
         await ready;
-        AssertMentions("The database is away.", Warnings);
+        AssertMentions("The database is unavailable.", Warnings);
         Assert.False((await model.PredictAsync(Parcel.Middle, Cancel)).Value);
 
         var parcels = Parcels(1_000, 900, limit: 400);
