@@ -36,7 +36,8 @@ public sealed class ClientAccessTests
                 .Where(method =>
                     method.GetCustomAttribute<ClientAccessAttribute>() is { } access
                     && access.Any != Permission.None
-                    && (access.Any & (Permission.Read | Permission.Predict)) == Permission.None
+                    && (access.Any & (Permission.Read | Permission.Predict | Permission.Report))
+                        == Permission.None
                     && access.Action is null
                 )
                 .Select(method => method.Name)

@@ -45,12 +45,13 @@ internal static class KeyCommand
         );
         var roles = command.Option<string[]>(
             "--role ROLE",
-            "The key's role: reader, predictor, trainer, developer, operator or admin. Use PROJECT:ROLE for a role in a project. You can repeat this option."
+            "The key's role: reader, predictor, backend, trainer, developer, operator or admin. Use PROJECT:ROLE for a role in a project. You can repeat this option."
         );
         roles.Required = true;
         roles.CompletionSources.Add(
             "reader",
             "predictor",
+            "backend",
             "trainer",
             "developer",
             "operator",

@@ -6,10 +6,10 @@ public enum AccessRole
     /// <summary>Grants the permission <see cref="Permission.Read"/>.</summary>
     Reader,
 
-    /// <summary>Grants only the permission <see cref="Permission.Predict"/>, which is enough for an app that requests predictions.</summary>
+    /// <summary>Grants only the permission <see cref="Permission.Predict"/>, so that the visitors of a web page can share one key.</summary>
     Predictor,
 
-    /// <summary>Grants the permissions <see cref="Permission.Read"/>, <see cref="Permission.Predict"/> and <see cref="Permission.Train"/>.</summary>
+    /// <summary>Grants all permissions of the role <see cref="Backend"/>, plus <see cref="Permission.Read"/> and <see cref="Permission.Train"/>.</summary>
     Trainer,
 
     /// <summary>Grants all permissions of the role <see cref="Trainer"/>, plus <see cref="Permission.Operate"/>.</summary>
@@ -20,4 +20,7 @@ public enum AccessRole
 
     /// <summary>Grants all permissions of the role <see cref="Trainer"/>, plus <see cref="Permission.RunCode"/>.</summary>
     Developer,
+
+    /// <summary>Grants the permissions <see cref="Permission.Predict"/> and <see cref="Permission.Report"/>, for a server that keeps its key secret.</summary>
+    Backend,
 }

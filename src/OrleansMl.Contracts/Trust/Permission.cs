@@ -17,7 +17,7 @@ public enum Permission
     /// <summary>Allows viewing datasets, runs, models, policies, status and metrics.</summary>
     Read = 1,
 
-    /// <summary>Allows requesting predictions from models.</summary>
+    /// <summary>Allows requesting predictions from models, and reporting their outcomes by prediction ID.</summary>
     Predict = 2,
 
     /// <summary>Allows importing datasets, running jobs, and submitting, cancelling and resuming training runs.</summary>
@@ -34,4 +34,10 @@ public enum Permission
 
     /// <summary>Allows running scripts and notebooks on the cluster's machines, either directly or from flows and hyperparameter searches.</summary>
     RunCode = 32,
+
+    /// <summary>
+    /// Allows speaking for any user or case: reporting outcomes by key, publishing and consuming events, and changing what a learner's
+    /// key has learned. <see cref="Train"/> includes it.
+    /// </summary>
+    Report = 64,
 }

@@ -30,7 +30,13 @@ public sealed record TaskOwner(
     public static TaskOwner Of(AccessGrant grant, string? apiKey)
     {
         ArgumentNullException.ThrowIfNull(grant);
-        return new(grant.Name, grant.Unqualified, grant.Projects, grant.Models.Patterns, apiKey)
+        return new(
+            grant.Name,
+            RolePermissions.WithoutImplied(grant.Unqualified),
+            RolePermissions.WithoutImplied(grant.Projects),
+            grant.Models.Patterns,
+            apiKey
+        )
         {
             OtherIdentities = grant.OtherIdentities,
         };

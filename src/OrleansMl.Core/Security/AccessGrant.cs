@@ -24,14 +24,18 @@ public sealed class AccessGrant
     )
     {
         Name = name;
-        Unqualified = unqualified;
+        Unqualified = RolePermissions.WithImplied(unqualified);
         Models = models;
-        _projects = projects?.ToFrozenDictionary(StringComparer.Ordinal)
+        _projects = projects?.ToFrozenDictionary(
+            project => project.Key,
+            project => RolePermissions.WithImplied(project.Value),
+            StringComparer.Ordinal
+        )
             ?? FrozenDictionary<string, Permission>.Empty;
-        Everywhere = unqualified.HasFlag(Permission.Administer)
-            ? unqualified
+        Everywhere = Unqualified.HasFlag(Permission.Administer)
+            ? Unqualified
             : _projects.GetValueOrDefault(AllProjects);
-        Anywhere = _projects.Values.Aggregate(unqualified, (all, one) => all | one);
+        Anywhere = _projects.Values.Aggregate(Unqualified, (all, one) => all | one);
     }
 
     /// <summary>The caller's name in histories and the audit log.</summary>

@@ -17,7 +17,7 @@ internal static class ConsumerEndpoints
 
     public static void Map(RouteGroupBuilder group)
     {
-        group.Needs(Permission.Predict, ModelScope.All);
+        group.Needs(Permission.Report, ModelScope.All);
         group
             .MapPost("/fetch", FetchAsync)
             .WithSummary("Fetch events from the partitions assigned to this consumer")

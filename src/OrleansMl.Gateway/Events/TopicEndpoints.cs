@@ -51,7 +51,7 @@ internal static class TopicEndpoints
             .WithSummary("Delete a topic and its events");
         topics
             .MapPost("/{topic}/events", PublishAsync)
-            .Needs(Permission.Predict, ModelScope.All)
+            .Needs(Permission.Report, ModelScope.All)
             .OwnerOnly()
             .WithSummary("Publish events atomically; they are durable when the response is sent")
             .WithName("publishEvents")

@@ -100,13 +100,13 @@ internal static class LearnerEndpoints
             .Produces<KeyPredictions>();
         learners
             .MapPost("/learn", LearnAsync)
-            .Needs(Permission.Predict, ModelScope.All)
+            .Needs(Permission.Report, ModelScope.All)
             .WithName("learnForKey")
             .WithSummary("Store an event, and respond once its key has learned it")
             .TakesBody(typeof(KeyLearnBody));
         learners
             .MapPost("/reset", ResetAsync)
-            .Needs(Permission.Predict, ModelScope.All)
+            .Needs(Permission.Report, ModelScope.All)
             .WithName("resetKey")
             .WithSummary("Make a key forget its events")
             .TakesBody(typeof(KeyResetBody));

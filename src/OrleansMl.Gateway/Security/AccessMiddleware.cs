@@ -18,6 +18,10 @@ internal sealed class AccessMiddleware(
     AuditRecorder recorder
 )
 {
+    // Routes with these permissions start no task, so they need neither an owner nor initiators.
+    private const Permission StartsNothing =
+        Permission.Read | Permission.Predict | Permission.Report;
+
     public Task InvokeAsync(HttpContext context)
     {
         var endpoint = context.RoutedEndpoint();
@@ -46,7 +50,7 @@ internal sealed class AccessMiddleware(
             return next(context);
 
         var route = RouteRule.Of(endpoint);
-        if ((route.Rule.Any & ~(Permission.Read | Permission.Predict)) != Permission.None)
+        if ((route.Rule.Any & ~StartsNothing) != Permission.None)
         {
             CurrentOwner.Set(Loopback.IsFromOtherOrigin(context) ? null : caller.CodeOwner);
             Initiators.Set(caller.Grant);

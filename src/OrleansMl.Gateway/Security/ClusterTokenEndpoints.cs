@@ -72,8 +72,11 @@ internal static class ClusterTokenEndpoints
                 OtherIdentities = caller.Grant.OtherIdentities,
                 ApiKey = caller.KeyId,
                 ApiKeyDigest = caller.KeyDigest,
-                Permissions = grant.Unqualified,
-                Projects = grant.Projects.Count > 0 ? grant.Projects.ToDictionary() : null,
+                Permissions = RolePermissions.WithoutImplied(grant.Unqualified),
+                Projects =
+                    grant.Projects.Count > 0
+                        ? RolePermissions.WithoutImplied(grant.Projects)
+                        : null,
                 Models = Models(request.Models, caller),
                 IssuedMs = 0,
                 ExpiresMs = 0,
@@ -87,10 +90,10 @@ internal static class ClusterTokenEndpoints
             {
                 Token = token,
                 Subject = claims.Subject,
-                Permissions = claims.Permissions.ToString().ToLowerInvariant(),
-                Projects = claims.Projects?.ToDictionary(
-                    project => project.Key,
-                    project => project.Value.ToString().ToLowerInvariant()
+                Permissions = grant.Unqualified.ToString().ToLowerInvariant(),
+                Projects = claims.Projects?.Keys.ToDictionary(
+                    project => project,
+                    project => grant.Projects[project].ToString().ToLowerInvariant()
                 ),
                 Models = claims.Models,
                 ExpiresAt = DateTimeOffset.FromUnixTimeMilliseconds(claims.ExpiresMs),

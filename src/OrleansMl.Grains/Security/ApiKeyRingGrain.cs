@@ -20,7 +20,8 @@ internal sealed partial class ApiKeyRingGrain(
     TimeProvider time,
     IOptions<KeyRingOptions> options,
     IGrainContext context,
-    ILogger<ApiKeyRingGrain> logger
+    ILogger<ApiKeyRingGrain> logger,
+    IClusterUpgrade? upgrade = null
 ) : Grain, IApiKeyRingGrain
 {
     // Retries arrive soon after the original command, so a short history is enough.
@@ -31,10 +32,24 @@ internal sealed partial class ApiKeyRingGrain(
     public Task<ApiKeyRing> GetAsync(CancellationToken cancellationToken) =>
         Task.FromResult(Ring(_state.Current));
 
-    public Task<ApiKeyOutcome> CreateAsync(
+    public async Task<ApiKeyOutcome> CreateAsync(
         ApiKeyChange change,
         CancellationToken cancellationToken
-    ) => ChangeAsync(ApiKeyCommandKind.Create, change, Create);
+    )
+    {
+        // A silo of the previous release could read none of the keys.
+        var roles = (change.ProjectRoles?.Values ?? []).Append(change.Roles);
+        if (
+            roles.Any(some => some?.Contains(AccessRole.Backend) == true)
+            && upgrade is not null
+            && await upgrade.IsOpenAsync(cancellationToken)
+        )
+            throw new ConflictException(
+                "The role backend is available once the upgrade is finished ('oml upgrade finish'). Until then, use the role trainer."
+            );
+
+        return await ChangeAsync(ApiKeyCommandKind.Create, change, Create);
+    }
 
     public Task<ApiKeyOutcome> RotateAsync(
         ApiKeyChange change,

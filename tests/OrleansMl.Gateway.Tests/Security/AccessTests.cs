@@ -66,7 +66,7 @@ public sealed class AccessTests(GatewayCluster cluster)
                     endpoint.Metadata.GetMetadata<AccessRequirement>()!.Any is not Permission.None
                     && (
                         endpoint.Metadata.GetMetadata<AccessRequirement>()!.Any
-                        & (Permission.Read | Permission.Predict)
+                        & (Permission.Read | Permission.Predict | Permission.Report)
                     ) == Permission.None
                     && endpoint
                         .Metadata.GetMetadata<HttpMethodMetadata>()!

@@ -22,7 +22,7 @@ public interface ITopicGrain : IGrainWithStringKey
     /// <exception cref="OverloadedException">
     /// A consumer group has reached the topic's limit on unconsumed events. Publish the same events again later.
     /// </exception>
-    [ClientAccess(Permission.Predict, OwnerOnly = true)]
+    [ClientAccess(Permission.Report, OwnerOnly = true)]
     [Alias("Publish")]
     Task<IReadOnlyList<EventReceipt>> PublishAsync(
         IReadOnlyList<EventMessage> events,

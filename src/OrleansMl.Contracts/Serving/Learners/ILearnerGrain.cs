@@ -28,7 +28,7 @@ public interface ILearnerGrain : IGrainWithStringKey
     /// <exception cref="InvalidInputException">The row does not fit the learner.</exception>
     /// <exception cref="UnavailableException">The event may be stored, but was not learned in time. Repeat the call with the same ID.</exception>
     [Alias("Learn")]
-    [ClientAccess(Permission.Predict, OwnerOnly = true)]
+    [ClientAccess(Permission.Report, OwnerOnly = true)]
     Task<LearnResult> LearnAsync(
         string learner,
         string key,
@@ -52,6 +52,6 @@ public interface ILearnerGrain : IGrainWithStringKey
     /// <summary>Makes a key forget its events. Repeating the call with the same ID has no further effect.</summary>
     /// <exception cref="NotFoundException">No such learner.</exception>
     [Alias("Reset")]
-    [ClientAccess(Permission.Predict, OwnerOnly = true)]
+    [ClientAccess(Permission.Report, OwnerOnly = true)]
     Task ResetAsync(string learner, string key, string id, CancellationToken cancellationToken);
 }

@@ -478,7 +478,7 @@ public sealed class JwtTests(GatewayCluster cluster)
         Assert.Equal("corp/alice", whole.Subject);
         // The issuer's clock may differ by a minute.
         Assert.InRange(whole.ExpiresInSeconds, 0, 260);
-        Assert.Equal("read, predict, train", whole.Permissions);
+        Assert.Equal("read, predict, train, report", whole.Permissions);
         Assert.Equal("predict", part.Permissions);
         Assert.Equal(["m-*"], part.Models);
         Assert.Equal(60, part.ExpiresInSeconds);
