@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Security;
 using OrleansMl.Platform;
 using OrleansMl.Silo.Doctor;
 using OrleansMl.Silo.Operations;
@@ -43,8 +44,14 @@ internal static partial class SiloProgram
             var endpoints = SiloEndpoints.Resolve(configuration.Silo);
             endpoints.RequireFree();
             NativeEnvironment.KeepFilesPrivate();
-            using var data = DataDirectory.Lock(configuration.Silo.DataDirectory);
-            return await RunAsync(configuration, endpoints, data, adjust);
+            using (var data = DataDirectory.Lock(configuration.Silo.DataDirectory))
+            {
+                if (await RunAsync(configuration, endpoints, data, adjust) is { } exitCode)
+                    return exitCode;
+            }
+
+            // The checks of grain calls and the sandbox depend on authentication, so the host is built again.
+            return await RunAsync([.. args, "--Security:Required=true"], adjust);
         }
         catch (ConfigurationException e)
         {
@@ -60,7 +67,8 @@ internal static partial class SiloProgram
         }
     }
 
-    private static async Task<int> RunAsync(
+    /// <returns>The exit code, or null without starting if the database requires authentication and the configuration does not.</returns>
+    private static async Task<int?> RunAsync(
         SiloConfiguration configuration,
         SiloEndpoints endpoints,
         DataDirectory data,
@@ -79,7 +87,10 @@ internal static partial class SiloProgram
         var logger = app.Services.GetRequiredService<ILogger<SiloIdentity>>();
         try
         {
-            await SiloHost.PrepareDatabaseAsync(app, app.Lifetime.ApplicationStopping);
+            var stopping = app.Lifetime.ApplicationStopping;
+            await SiloHost.PrepareDatabaseAsync(app, stopping);
+            if (await app.Services.GetRequiredService<StoredAuthentication>().ApplyAsync(stopping))
+                return null;
             await app.StartAsync(CancellationToken.None);
         }
         catch (Exception e) when (e is not OptionsValidationException)

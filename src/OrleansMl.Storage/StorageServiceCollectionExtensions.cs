@@ -117,6 +117,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IOutcomeRowStore, SqlOutcomeRowStore>();
         services.AddSingleton<IHistoryStore, SqlHistoryStore>();
         services.AddSingleton<IAuditLog, SqlAuditLog>();
+        services.AddSingleton<IAuthenticationRecord, SqlAuthenticationRecord>();
         services.AddSingleton<IClusterKeys, SqlClusterKeys>();
         services.AddSingleton<IRowExpressions, SqliteRowExpressions>();
         services.AddSingleton<ContractsGrainStorageSerializer>();

@@ -18,6 +18,8 @@ OML = ROOT / "src/OrleansMl.Cli/bin/Release/net11.0/oml"
 SETTINGS = {
     "Silo:Slots": "cpu:0,cpu:1",
     "Code:Enabled": "true",
+    # Many scripts signal their test through files. test_script_isolation.py tests the default, a sandbox.
+    "Code:Launcher": "None",
     "Code:Environments:default:Python": sys.executable,
     "OrleansMl:Federated:Devices:CheckInsPerSecond": "100",
     "OrleansMl:Federated:Devices:IdleSeconds": "1",
@@ -40,7 +42,7 @@ class Silo:
         key = key or secrets.token_hex(16)
         digest = hashlib.sha256(key.encode()).hexdigest()
         settings = {"Security:ApiKeys": f"root:{digest}", **SETTINGS, **(settings or {})}
-        options = [text for name, value in settings.items() for text in (f"--{name}", value)]
+        options = [text for name, value in settings.items() if value is not None for text in (f"--{name}", value)]
 
         up = cls(url, key).oml("up", "--detach", "--json", "--url", url, "--data", data, "--", *options)
 

@@ -57,7 +57,7 @@ def local(folder):
     (folder / "cache").mkdir()
     settings = {"Code:MaxDiskBytes": str(8 << 20)}
     for name, image in {"box": IMAGE, "closed": IMAGE, "broken": "localhost/NOT-A-NAME"}.items():
-        keys = {"Launcher": "Podman", "Image": image, "Python": str(PYTHON)}
+        keys = {"Launcher": "Podman", "Image": image, "Python": str(PYTHON), "Network": "Host"}
         settings |= {f"Code:Environments:{name}:{key}": value for key, value in keys.items()}
     settings["Code:Environments:closed:Network"] = "Restricted"
 

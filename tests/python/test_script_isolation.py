@@ -196,6 +196,20 @@ def test_a_restricted_sandbox_reaches_only_the_gateway_and_its_own_ranks(local):
     check_restricted_network(local, "closed", open_environment="box")
 
 
+def test_with_keys_code_gets_neither_the_silos_files_nor_the_network_by_default(tmp_path):
+    (tmp_path / "secret").write_text("password")
+    silo = Silo.start(tmp_path / "data", {"Code:Launcher": None})
+    try:
+        paths = [str(tmp_path / "secret"), str(tmp_path / "data/oml.db")]
+        task = Task.submit(silo, "print(*map(os.path.exists, sys.argv[1:]))", args=paths)
+
+        task.result()
+        assert task.log() == "False False\n"
+        check_restricted_network(silo, "default")
+    finally:
+        silo.stop()
+
+
 @pytest.mark.parametrize(
     ("launcher", "network", "expected"), [("None", "Host", "warning"), ("Bubblewrap", "Restricted", "ok")]
 )

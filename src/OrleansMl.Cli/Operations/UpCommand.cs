@@ -151,14 +151,6 @@ internal static class UpCommand
                 },
                 $"ready at {url.GetLeftPart(UriPartial.Authority)}{(grpc is null ? "" : $", gRPC at {grpc}")} (process {silo.Id}, data in {dataDirectory})"
             );
-            // A detached silo logs this warning only to its file.
-            if (plan.Detach && !isNew)
-            {
-                var options = session.ClientOptions();
-                options.Endpoints = [url];
-                if (await OptionalKeys.AreStoredAsync(options, session.Stopping))
-                    session.Note(OptionalKeys.Warning);
-            }
             var code = plan.Flow is null
                 ? ExitCodes.Done
                 : await FlowStart.RunAsync(session, url, plan.Flow);

@@ -19,9 +19,10 @@ public sealed class CodeEnvironmentOptions
 
     /// <summary>
     /// What the code can connect to: <c>Host</c> (everything that the machine can reach) or <c>Restricted</c> (only the gateway and the task's own
-    /// workers). <c>Restricted</c> needs a sandbox or container with Python. Default <c>Host</c>.
+    /// workers). <c>Restricted</c> needs a sandbox or container with Python. Default: <c>Host</c> with the launcher <c>None</c> or on a loopback
+    /// silo without authentication, and otherwise <c>Restricted</c>.
     /// </summary>
-    public CodeNetwork Network { get; set; }
+    public CodeNetwork? Network { get; set; }
 
     /// <summary>Absolute paths of additional files and folders that code in a sandbox or container may read. Default: none.</summary>
     public IReadOnlyList<string> Mounts { get; set; } = [];

@@ -10,14 +10,16 @@ public sealed class CodeOptions
     /// <summary>The section's name.</summary>
     public const string Section = "Code";
 
+    private bool _isolatesByDefault;
+
     /// <summary>
     /// Whether this silo runs scripts and notebooks. By default, a silo runs them only if it is on Linux, listens on loopback and has no
     /// security configured.
     /// </summary>
     public bool? Enabled { get; set; }
 
-    /// <summary>How the code is isolated: <c>None</c>, <c>Bubblewrap</c>, <c>Podman</c> or <c>Docker</c>. Default <c>None</c>.</summary>
-    public CodeLauncher Launcher { get; set; }
+    /// <summary>How the code is isolated: <c>None</c>, <c>Bubblewrap</c>, <c>Podman</c> or <c>Docker</c>. Default: <c>None</c> on a loopback silo without authentication, and otherwise <c>Bubblewrap</c>.</summary>
+    public CodeLauncher? Launcher { get; set; }
 
     /// <summary>The environments that tasks can choose, by name. An environment named <c>default</c> always exists. Unless you configure it, it uses the programs on the silo's <c>PATH</c>.</summary>
     public IDictionary<string, CodeEnvironmentOptions> Environments { get; set; } =
@@ -64,4 +66,22 @@ public sealed class CodeOptions
     /// </summary>
     [Range(1_024, 1 << 30)]
     public int MaxLogBytes { get; set; } = 16 << 20;
+
+    /// <summary>Makes a sandbox with a restricted network the default, for a silo whose users are not all administrators.</summary>
+    public void IsolateByDefault() => _isolatesByDefault = true;
+
+    /// <summary>Returns the launcher of an environment.</summary>
+    public CodeLauncher LauncherOf(CodeEnvironmentOptions environment) =>
+        environment.Launcher
+        ?? Launcher
+        ?? (_isolatesByDefault ? CodeLauncher.Bubblewrap : CodeLauncher.None);
+
+    /// <summary>Returns the network of an environment. Only a sandbox or container can restrict it.</summary>
+    public CodeNetwork NetworkOf(CodeEnvironmentOptions environment) =>
+        environment.Network
+        ?? (
+            _isolatesByDefault && LauncherOf(environment) is not CodeLauncher.None
+                ? CodeNetwork.Restricted
+                : CodeNetwork.Host
+        );
 }

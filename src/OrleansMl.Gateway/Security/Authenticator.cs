@@ -29,7 +29,7 @@ internal sealed class Authenticator(
     private const string HostIssuer = "app";
     private const string BearerPrefix = "Bearer ";
     private const string BasicPrefix = "Basic ";
-    private readonly bool _required = options.Value.IsConfigured();
+    private readonly SecurityOptions _security = options.Value;
 
     /// <param name="token">If null is returned: the token for <see cref="ValidateAsync"/>, or null if <see cref="ReadSessionAsync"/> decides.</param>
     /// <exception cref="RequestException">401 for missing or invalid credentials; 403 for a cross-site request.</exception>
@@ -118,7 +118,7 @@ internal sealed class Authenticator(
                 and ({ User: not null } or { IsDenied: true })
         )
             return OfHost(context, host);
-        if (_required)
+        if (IsRequired)
             throw RequestException.Unauthorized(
                 MlflowDialect.IsCall(context)
                     ? "An API key is required. Set the environment variable MLFLOW_TRACKING_TOKEN to the key."
@@ -129,7 +129,7 @@ internal sealed class Authenticator(
     }
 
     /// <summary>Whether authentication is required.</summary>
-    public bool IsRequired => _required;
+    public bool IsRequired => _security.IsConfigured();
 
     /// <summary>The caller whom a token of an issuer or a task names.</summary>
     /// <exception cref="RequestException">401: the token is invalid.</exception>
@@ -180,7 +180,12 @@ internal sealed class Authenticator(
             );
         if (entry.Tag is Caller caller)
             return caller;
-        caller = new Caller(entry.Grant, of.Id)
+
+        // The configuration can take a stored key's name later. Callers are identified by name, in approvals too.
+        var grant = configured.IsReserved(of.Name)
+            ? AccessGrant.Of(of with { Name = $"{of.Name}#{of.Id}" })
+            : entry.Grant;
+        caller = new Caller(grant, of.Id)
         {
             KeyDigest = Convert.ToHexStringLower(entry.Digest.Span),
             Until = entry.Until,

@@ -33,6 +33,10 @@ internal sealed partial class ConfiguredKeys(IOptions<SecurityOptions> options)
         return found;
     }
 
+    /// <summary>Returns whether a name belongs to a configured key, or to the callers without credentials.</summary>
+    public bool IsReserved(string name) =>
+        name == Caller.Local.Id || Array.Exists(_keys, key => key.Caller.Id == name);
+
     /// <summary>Parses <c>[NAME:]DIGEST[+ROLE]…</c>. A key without roles is a cluster administrator's.</summary>
     public static bool TryParse(string? entry, out (AccessGrant Grant, byte[] Digest) key)
     {

@@ -97,6 +97,10 @@ internal static class KeyEndpoints
     )
     {
         RequireMayCreate(request, context);
+        if (context.RequestServices.GetRequiredService<ConfiguredKeys>().IsReserved(request.Name))
+            throw new ConflictException(
+                $"The name '{request.Name}' is reserved for a key of the configuration ({SecurityOptions.Section}:{nameof(SecurityOptions.ApiKeys)}) or for callers without a key. Choose another name."
+            );
 
         var id = ApiKeyText.NewId();
         var secret = ApiKeyText.NewKey(id);

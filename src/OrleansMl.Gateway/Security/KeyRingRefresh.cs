@@ -100,7 +100,7 @@ internal sealed partial class KeyRingRefresh(
         _ = RefreshAsync(CancellationToken.None);
     }
 
-    // Only the configuration makes keys mandatory, and a restored backup does not include it.
+    // Creating a key does not turn authentication on.
     private void WarnIfKeysAreOptional(ApiKeyRing stored)
     {
         if (_hasWarned || security.Value.IsConfigured())

@@ -12,17 +12,19 @@ public sealed class SecurityOptions : ICheckedOptions
     /// <summary>The section's name.</summary>
     public const string Section = "Security";
 
-    private bool _acceptsHostUsers;
-
     /// <summary>
     /// SHA-256 digests of the accepted API keys, 64 hexadecimal digits each. The API keys themselves are never stored in the configuration.
     /// You can put a name before the digest (<c>ci:9f86…</c>). Changes made with the key are then recorded under that name. To give the key
-    /// roles, append them to the digest (<c>ci:9f86…+shop:trainer</c>). A key without roles is a cluster administrator. If neither API keys
-    /// nor <c>Security:Jwt:Issuers</c> are configured, the silo accepts only calls from the same machine (loopback). In that case, the silo
-    /// must listen on a loopback address, or it fails to start.
+    /// roles, append them to the digest (<c>ci:9f86…+shop:trainer</c>). A key without roles is a cluster administrator.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> ApiKeys { get; set; } = [];
+
+    /// <summary>
+    /// Whether callers must authenticate. Without authentication, the silo must listen on a loopback address. Default: true if API keys or
+    /// token issuers are configured, and otherwise as at the database's last use.
+    /// </summary>
+    public bool? Required { get; set; }
 
     /// <summary>Identity provider tokens, accepted in addition to API keys.</summary>
     public JwtOptions Jwt { get; set; } = new();
@@ -34,13 +36,13 @@ public sealed class SecurityOptions : ICheckedOptions
     public ClusterTlsOptions ClusterTls { get; set; } = new();
 
     /// <summary>Whether callers must authenticate.</summary>
-    public bool IsConfigured() => ApiKeys.Count > 0 || Jwt.Issuers.Count > 0 || _acceptsHostUsers;
-
-    /// <summary>Turns authentication on for an application that passes its own users as a <see cref="HostRequest"/>.</summary>
-    public void AcceptHostUsers() => _acceptsHostUsers = true;
+    public bool IsConfigured() => ApiKeys.Count > 0 || Jwt.Issuers.Count > 0 || Required is true;
 
     IEnumerable<string> ICheckedOptions.Problems()
     {
+        if (Required is false && IsConfigured())
+            yield return $"{nameof(Required)}: expected true, because API keys or token issuers are configured, got false.";
+
         // An entry's text is never shown: it may be a key put there by mistake.
         for (var i = 0; i < ApiKeys.Count; i++)
         {

@@ -16,12 +16,13 @@ internal sealed class AppGrainCalls(
     IOptions<EndpointOptions> endpoints
 ) : IIncomingGrainCallFilter
 {
-    private readonly bool _isGuarded = tokens.Value.GrainCalls switch
+    // The database can turn authentication on after this filter was created.
+    private readonly Lazy<bool> _isGuarded = new(() => tokens.Value.GrainCalls switch
     {
         GrainCallCheck.Auto => configuration.Security.IsConfigured()
             || !IsLoopback(endpoints.Value),
         var configured => configured == GrainCallCheck.Check,
-    };
+    });
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
@@ -41,7 +42,7 @@ internal sealed class AppGrainCalls(
     {
         using var culture = InvariantCultureScope.Enter();
         using var span = AppTraces.Receive(context);
-        await (_isGuarded ? guard.Invoke(context) : context.Invoke());
+        await (_isGuarded.Value ? guard.Invoke(context) : context.Invoke());
     }
 
     private static bool IsLoopback(EndpointOptions endpoints)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Security;
 using OrleansMl.Services.Operations;
 using OrleansMl.Storage.Operations;
 
@@ -69,6 +70,7 @@ internal sealed partial class AppLifetime(
             await membership.PrepareDatabaseAsync(cancellationToken);
         else
             await services.GetRequiredService<IDatabaseMigrator>().MigrateAsync(cancellationToken);
+        await services.GetRequiredService<StoredAuthentication>().ApplyAsync(cancellationToken);
 
         _services = [.. services.GetKeyedServices<IHostedService>(typeof(AppLifetime))];
         await StartEachAsync<IHostedLifecycleService>(service =>

@@ -85,7 +85,7 @@ internal sealed record AppSettings(
                 options.Clients
             );
             if (options.MapUser is not null)
-                configuration.Security.AcceptHostUsers();
+                configuration.RequireAuthentication();
 
             return new(configuration, publicUrl, locked)
             {

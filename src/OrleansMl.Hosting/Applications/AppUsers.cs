@@ -17,7 +17,7 @@ internal sealed class AppUsers(AppSettings settings)
 
     private static readonly HostRequest Anonymous = new(User: null, []);
 
-    public bool HasAuthentication { get; } = settings.Configuration.Security.IsConfigured();
+    public bool HasAuthentication => settings.Configuration.Security.IsConfigured();
 
     public static bool HasExplicitPolicy(IEnumerable<object> metadata) =>
         metadata.Any(item =>

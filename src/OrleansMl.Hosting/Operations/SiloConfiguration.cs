@@ -92,6 +92,9 @@ internal sealed class SiloConfiguration
             ConfigFile = file,
             Root = root,
         };
+        if (!configuration.IsLocalOnly)
+            configuration.Code.IsolateByDefault();
+
         // The owning projects bind and validate these. Only their keys are checked here.
         foreach (var (section, create) in ConfigurationSections.Others)
             reader.Fill(section, create());
@@ -115,6 +118,13 @@ internal sealed class SiloConfiguration
             .. configuration.CheckTogether(),
         ];
         return errors.Length == 0 ? configuration : throw new ConfigurationException(errors);
+    }
+
+    /// <summary>Turns authentication on, with the defaults that depend on it, for a reason outside the configuration.</summary>
+    public void RequireAuthentication()
+    {
+        Security.Required = true;
+        Code.IsolateByDefault();
     }
 
     /// <summary>Binds options created by a project's own registration.</summary>

@@ -17,9 +17,9 @@ internal static class SecurityServiceCollectionExtensions
             .Configure(options =>
             {
                 configuration.Fill(SecurityOptions.Section, options);
-                if (configuration.Security.IsConfigured() && !options.IsConfigured())
-                    options.AcceptHostUsers();
+                options.Required = configuration.Security.Required;
             });
+        services.AddSingleton<StoredAuthentication>();
         services.AddSingleton(Options.Create(configuration.Audit));
         services.AddHostedService<AuditRetention>();
     }

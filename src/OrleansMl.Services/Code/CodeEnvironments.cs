@@ -33,11 +33,11 @@ public sealed class CodeEnvironments(CodeOptions options)
         {
             var key = $"Code:Environments:{name}";
             var environment = OptionsOf(name);
-            var launcher = environment.Launcher ?? options.Launcher;
+            var launcher = options.LauncherOf(environment);
             if (!ResourceName.IsValid(name))
                 yield return $"{key}: expected a name of lower-case letters, digits, '.', '_' and '-', got '{name}'.";
             if (ProgramOf(launcher) is { } program && FindProgram(program) is null)
-                yield return $"Code:Launcher: {launcher} needs the program '{program}', which is not on the PATH. Install it.";
+                yield return $"Code:Launcher: {launcher} needs the program '{program}', which is not on the PATH. Install it, or choose another launcher. With None, whoever may run code can take over the cluster.";
             if (IsContainer(launcher) == string.IsNullOrEmpty(environment.Image))
                 yield return $"{key}:Image: expected {(IsContainer(launcher) ? "an image" : "no image")} with the launcher {launcher}, got '{environment.Image}'.";
             if (IsNetworkRestricted(name) && launcher is CodeLauncher.None)
@@ -59,7 +59,7 @@ public sealed class CodeEnvironments(CodeOptions options)
     }
 
     /// <summary>Returns whether code in an environment reaches only the gateway and its own workers.</summary>
-    public bool IsNetworkRestricted(string name) => OptionsOf(name).Network is not CodeNetwork.Host;
+    public bool IsNetworkRestricted(string name) => options.NetworkOf(OptionsOf(name)) is not CodeNetwork.Host;
 
     /// <summary>Locates an environment's programs on its first use.</summary>
     internal async Task<CodeEnvironment> GetAsync(string name, CancellationToken cancellationToken)
@@ -74,7 +74,7 @@ public sealed class CodeEnvironments(CodeOptions options)
         return known;
     }
 
-    internal static bool IsContainer(CodeLauncher launcher) =>
+    internal static bool IsContainer(CodeLauncher? launcher) =>
         launcher is CodeLauncher.Podman or CodeLauncher.Docker;
 
     private async Task<CodeEnvironment> LocateAsync(
@@ -83,7 +83,7 @@ public sealed class CodeEnvironments(CodeOptions options)
     )
     {
         var configured = OptionsOf(name);
-        var launcher = configured.Launcher ?? options.Launcher;
+        var launcher = options.LauncherOf(configured);
         var environment = new CodeEnvironment
         {
             Name = name,

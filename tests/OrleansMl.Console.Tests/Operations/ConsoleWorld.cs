@@ -51,7 +51,8 @@ public sealed class ConsoleWorld : IAsyncLifetime
         );
         _silo = await HostedSilo.StartAsync(
             Path.Combine(_folder, "data"),
-            "--Code:Enabled",
+            "--Code:Launcher=None",
+"--Code:Enabled",
             "true",
             "--Security:ApiKeys",
             $"root:{ApiKeyText.Digest(Key)}",

@@ -120,7 +120,8 @@ public sealed class SweepSite : IAsyncDisposable
                 PathBase,
                 "--Security:ApiKeys",
                 $"root:{ApiKeyText.Digest(ConsoleWorld.Key)}",
-                "--Code:Enabled",
+                "--Code:Launcher=None",
+"--Code:Enabled",
                 "true",
             ]
         );
