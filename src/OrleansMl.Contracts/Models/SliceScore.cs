@@ -64,6 +64,10 @@ public sealed record SliceScore
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? DecidingMetric { get; init; }
 
+    /// <summary>The column of sample weights by which the losses, the accuracy and <see cref="Gain"/> are weighted; null for equal weights.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SampleWeight { get; init; }
+
     /// <summary>The half-width of the 95% confidence interval of <see cref="Gain"/>. A gain larger than this half-width is statistically significant.</summary>
     public double? Noise { get; init; }
 

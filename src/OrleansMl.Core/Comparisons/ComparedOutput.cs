@@ -39,6 +39,9 @@ internal sealed record ComparedOutput(
     /// <summary>The positive class of two; null: true, 1, or the last label.</summary>
     public string? PositiveClass { get; init; }
 
+    /// <summary>The column of sample weights that the output was trained with; null for equal weights.</summary>
+    public string? SampleWeight { get; init; }
+
     /// <summary>The constant prediction of the version's baseline; null when it stores none.</summary>
     private PredictedValue? Baseline { get; init; }
 
@@ -115,6 +118,9 @@ internal sealed record ComparedOutput(
                         ? task.CreateEvaluator(signature)
                         : null,
                     Context = context,
+                    SampleWeight = requested
+                        .FirstOrDefault(output => output.Name == pair.Output.Name)
+                        ?.SampleWeight,
                     PositiveClass = PositiveClasses.FindRecorded(version, pair.Output.Name),
                 }.WithBaseline(TrainedOutputs.Find(version, pair.Output.Name))
             ),

@@ -59,7 +59,7 @@ internal static class ComparedOutputs
                 ],
             ];
 
-        // Both versions must be scored on the same class.
+        // Both versions must be scored on the same class, and with the same weights.
         List<ComparedOutput> shared =
         [
             .. own.Where(output => others.Any(output.IsLike))
@@ -69,6 +69,8 @@ internal static class ComparedOutputs
                         PositiveClass = output.PositiveClass
                             ?? others.First(output.IsLike).PositiveClass
                             ?? output.InferPositiveClass(dataset),
+                        SampleWeight = output.SampleWeight
+                            ?? others.First(output.IsLike).SampleWeight,
                     }
                 ),
         ];

@@ -46,6 +46,7 @@ internal static class ComparedTags
             new ComparedOutput(only.Name, truth, Share: null, version.Signature)
             {
                 Evaluator = evaluator,
+                SampleWeight = only.SampleWeight,
             },
         ];
     }

@@ -41,6 +41,9 @@ internal sealed record NoRegressionCheck(
 
     private SliceScore? AllRows => LacksRows ? null : Comparison?.Slices.ElementAtOrDefault(0);
 
+    // The stored scores ignore sample weights, so they cannot be set against a comparison that has them.
+    private bool IsWeighted => AllRows?.SampleWeight is not null;
+
     // Outliers in the labels would hide a difference in squared errors.
     private MetricInfo RobustMetric => Metric == CommonMetrics.Rmse ? CommonMetrics.Mae : Metric;
 
@@ -53,7 +56,8 @@ internal sealed record NoRegressionCheck(
         var metric = RobustMetric;
         var seen = metric.LossIn(Served.FirstOrDefault(each => each.Split == "train")?.Metrics);
         var unseen = metric.LossIn(TestOf(Served)?.Metrics);
-        return unseen > SimilarLossRatio * seen
+        return !IsWeighted
+            && unseen > SimilarLossRatio * seen
             && LossesOf(AllRows, metric).Served < (seen + unseen) / 2;
     }
 
@@ -61,7 +65,12 @@ internal sealed record NoRegressionCheck(
     public string? FindObjection()
     {
         // Too few rows prove nothing, and on shuffled labels a model that guesses wins the comparison.
-        if (BeatsBaseline(Served) && FailsBaseline() && !IsSimilar())
+        if (
+            !(IsWeighted && AllRows!.IsBetter)
+            && BeatsBaseline(Served)
+            && FailsBaseline()
+            && !IsSimilar()
+        )
             return $"unlike the served version, it is not clearly better than a baseline that ignores the inputs, on {Plurals.Count(HeldOut(Candidate).Sum(each => each.Examples), "hold-out row")}";
         if (Comparison is null)
             return UsesOwnScores ? CompareOwnScores() : null;
@@ -91,6 +100,9 @@ internal sealed record NoRegressionCheck(
     /// </summary>
     public string? FindDataChange()
     {
+        if (IsWeighted)
+            return null;
+
         // A forecast's deciding metric has no unit, but its RMSE has.
         foreach (
             var metric in new[] { Metric, CommonMetrics.Rmse }.Where(each => each.IsLowerBetter)

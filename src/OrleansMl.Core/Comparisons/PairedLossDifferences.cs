@@ -1,4 +1,4 @@
-using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics.Intervals;
 
 namespace OrleansMl.Core.Comparisons;
@@ -6,22 +6,24 @@ namespace OrleansMl.Core.Comparisons;
 /// <summary>The differences between two models' losses on the same rows, and their sampling noise. Not thread-safe.</summary>
 internal sealed class PairedLossDifferences
 {
-    private readonly List<double> _gains = [];
+    private readonly List<(double Gain, double Weight)> _gains = [];
     private readonly RowGroupsAndTimes _keys = new();
-    private SampleSummary _summary;
+    private RatioSums _sums;
+    private double _squaredWeights;
 
-    /// <summary>The mean gain; null without rows.</summary>
-    public double? Mean => _summary.Count == 0 ? null : _summary.Mean;
+    /// <summary>The weighted mean gain; null without rows.</summary>
+    public double? Mean => _sums.Estimate()?.Value;
 
     /// <param name="gain">The other model's loss minus this one's.</param>
     /// <param name="key">The row's group and time; null when the dataset has neither column.</param>
-    public void Add(double gain, RowKey? key)
+    public void Add(double gain, RowKey? key, double weight = 1)
     {
-        _summary = _summary.Add(gain);
+        _sums = _sums.Merge(new(1, weight * gain, weight));
+        _squaredWeights += weight * weight;
         if (key is not { } known)
             return;
 
-        _gains.Add(gain);
+        _gains.Add((gain, weight));
         _keys.Add(known.Group, known.Time);
     }
 
@@ -31,16 +33,17 @@ internal sealed class PairedLossDifferences
     /// </summary>
     public (double? Noise, double? PValue) Test()
     {
-        if (_summary.Count < 2)
+        if (_sums.Estimate() is not { Value: var mean, Variance: { } ofRows })
             return (null, null);
 
         // Use the variance of the paired differences, not of the losses, so rows that are hard for both models add no noise.
-        var count = _summary.Count;
-        var mean = _summary.Mean;
-        List<Variance?> variances = [new Variance(_summary.Variance / count, count - 1)];
+        // A few heavy rows leave few degrees of freedom, so those follow Kish's effective sample size.
+        var total = _sums.Denominator;
+        var degrees = Math.Max(1, (total * total / _squaredWeights) - 1);
+        List<Variance?> variances = [new Variance(ofRows, degrees)];
 
         var dependence = _keys.ToDependence();
-        double[] influence = [.. _gains.Select(gain => (gain - mean) / count)];
+        double[] influence = [.. _gains.Select(row => row.Weight * (row.Gain - mean) / total)];
         if (dependence.Groups is not null)
             variances.Add(
                 Variance.OfClusters(

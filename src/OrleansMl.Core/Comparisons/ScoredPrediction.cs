@@ -16,4 +16,12 @@ internal readonly record struct ScoredPrediction(TaskEvaluator Evaluator, Scored
 
     /// <summary>The row's group and time; null when the dataset has neither column.</summary>
     public RowKey? Key { get; init; }
+
+    /// <summary>Returns the prediction with its row's sample weight; unchanged for null.</summary>
+    public ScoredPrediction WithWeight(double? weight) =>
+        this with
+        {
+            Row = Row with { Weight = weight },
+            Baseline = Baseline is { } baseline ? baseline with { Weight = weight } : null,
+        };
 }

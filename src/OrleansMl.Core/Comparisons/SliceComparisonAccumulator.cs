@@ -37,7 +37,7 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
             return;
 
         var (gain, loss) = losses.Compare(model.Row, compared.Row);
-        _rowGains.Add(gain, model.Key);
+        _rowGains.Add(gain, model.Key, model.Row.Weight ?? 1);
         _rowLoss ??= loss;
     }
 

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks.Regression;
 
 namespace OrleansMl.Core.Comparisons;
 
@@ -20,6 +21,7 @@ internal sealed class VersionMetricsAccumulator(TaskEvaluator evaluator, long ma
     private readonly UnitScores _baseline = new(evaluator);
     private CategoryMetrics? _classes;
     private string? _positiveClass;
+    private WeightedVariance _targets;
 
     /// <summary>The rows; null if the evaluator needs only their sums.</summary>
     public UnitScores? Scores { get; } = evaluator is IRowLosses ? null : new(evaluator);
@@ -51,6 +53,8 @@ internal sealed class VersionMetricsAccumulator(TaskEvaluator evaluator, long ma
         evaluator.Add(_sums, prediction.Row);
         if (prediction.Baseline is { } constant)
             evaluator.Add(_baselineSums, constant);
+        if (evaluator is RegressionEvaluator && prediction.Row.Weight is { } weight)
+            _targets = _targets.Add(RegressionEvaluator.TargetOf(prediction.Row), weight);
         if (prediction.Outcome is not { } outcome)
             return;
 
@@ -92,6 +96,11 @@ internal sealed class VersionMetricsAccumulator(TaskEvaluator evaluator, long ma
     )
     {
         var metrics = evaluator.Compute(sums);
+
+        // The sums do not give the spread of weighted targets.
+        if (_targets.Weight > 0 && metrics.Remove(MetricNames.R2) && _targets.Value > 0)
+            metrics[MetricNames.R2] =
+                1 - (sums[TaskEvaluator.SquaredError].Estimate()!.Value.Value / _targets.Value);
         foreach (var name in names)
         {
             if (ofClasses is not null && ofClasses.TryGetValue(name, out var value))

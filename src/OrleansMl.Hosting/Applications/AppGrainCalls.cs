@@ -17,12 +17,14 @@ internal sealed class AppGrainCalls(
 ) : IIncomingGrainCallFilter
 {
     // The database can turn authentication on after this filter was created.
-    private readonly Lazy<bool> _isGuarded = new(() => tokens.Value.GrainCalls switch
-    {
-        GrainCallCheck.Auto => configuration.Security.IsConfigured()
-            || !IsLoopback(endpoints.Value),
-        var configured => configured == GrainCallCheck.Check,
-    });
+    private readonly Lazy<bool> _isGuarded = new(() =>
+        tokens.Value.GrainCalls switch
+        {
+            GrainCallCheck.Auto => configuration.Security.IsConfigured()
+                || !IsLoopback(endpoints.Value),
+            var configured => configured == GrainCallCheck.Check,
+        }
+    );
 
     public Task Invoke(IIncomingGrainCallContext context)
     {

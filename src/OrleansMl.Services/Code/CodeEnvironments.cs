@@ -59,7 +59,8 @@ public sealed class CodeEnvironments(CodeOptions options)
     }
 
     /// <summary>Returns whether code in an environment reaches only the gateway and its own workers.</summary>
-    public bool IsNetworkRestricted(string name) => options.NetworkOf(OptionsOf(name)) is not CodeNetwork.Host;
+    public bool IsNetworkRestricted(string name) =>
+        options.NetworkOf(OptionsOf(name)) is not CodeNetwork.Host;
 
     /// <summary>Locates an environment's programs on its first use.</summary>
     internal async Task<CodeEnvironment> GetAsync(string name, CancellationToken cancellationToken)

@@ -183,7 +183,7 @@ public sealed class ProjectsSilo : IAsyncLifetime
             "--Security:Jwt:Issuers:corp:Audiences:0=oml",
             "--Silo:GatewayPort=0",
             "--Code:Enabled=true",
-"--Code:Launcher=None"
+            "--Code:Launcher=None"
         );
         _http.BaseAddress = new Uri(up.Done().Json.GetProperty("url").GetString()!);
         Root = new ApiCaller(_http, "the key of the projects test");

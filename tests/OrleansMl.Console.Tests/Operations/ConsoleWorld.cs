@@ -52,7 +52,7 @@ public sealed class ConsoleWorld : IAsyncLifetime
         _silo = await HostedSilo.StartAsync(
             Path.Combine(_folder, "data"),
             "--Code:Launcher=None",
-"--Code:Enabled",
+            "--Code:Enabled",
             "true",
             "--Security:ApiKeys",
             $"root:{ApiKeyText.Digest(Key)}",

@@ -121,7 +121,7 @@ public sealed class SweepSite : IAsyncDisposable
                 "--Security:ApiKeys",
                 $"root:{ApiKeyText.Digest(ConsoleWorld.Key)}",
                 "--Code:Launcher=None",
-"--Code:Enabled",
+                "--Code:Enabled",
                 "true",
             ]
         );

@@ -43,13 +43,37 @@ public sealed class SiloConfigurationTests : IDisposable
     [InlineData("", CodeLauncher.None, CodeNetwork.Host)]
     [InlineData("--Code:Launcher=Bubblewrap", CodeLauncher.Bubblewrap, CodeNetwork.Host)]
     [InlineData("--Security:Required=true", CodeLauncher.Bubblewrap, CodeNetwork.Restricted)]
-    [InlineData("--Silo:AdvertisedAddress=10.0.0.5 --Silo:TrustedNetwork=true --Storage:Database:Provider=PostgreSql --Storage:Database:ConnectionString=Host=db --Storage:Artifacts:Kind=PostgreSql", CodeLauncher.Bubblewrap, CodeNetwork.Restricted)]
-    [InlineData("--Security:Required=true --Code:Launcher=Podman", CodeLauncher.Podman, CodeNetwork.Restricted)]
-    [InlineData("--Security:Required=true --Code:Launcher=None", CodeLauncher.None, CodeNetwork.Host)]
-    [InlineData("--Security:Required=true --Code:Environments:a:Network=Host", CodeLauncher.Bubblewrap, CodeNetwork.Host)]
-    public void Code_is_isolated_on_a_shared_silo_unless_the_operator_opts_out(string settings, CodeLauncher launcher, CodeNetwork network)
+    [InlineData(
+        "--Silo:AdvertisedAddress=10.0.0.5 --Silo:TrustedNetwork=true --Storage:Database:Provider=PostgreSql --Storage:Database:ConnectionString=Host=db --Storage:Artifacts:Kind=PostgreSql",
+        CodeLauncher.Bubblewrap,
+        CodeNetwork.Restricted
+    )]
+    [InlineData(
+        "--Security:Required=true --Code:Launcher=Podman",
+        CodeLauncher.Podman,
+        CodeNetwork.Restricted
+    )]
+    [InlineData(
+        "--Security:Required=true --Code:Launcher=None",
+        CodeLauncher.None,
+        CodeNetwork.Host
+    )]
+    [InlineData(
+        "--Security:Required=true --Code:Environments:a:Network=Host",
+        CodeLauncher.Bubblewrap,
+        CodeNetwork.Host
+    )]
+    public void Code_is_isolated_on_a_shared_silo_unless_the_operator_opts_out(
+        string settings,
+        CodeLauncher launcher,
+        CodeNetwork network
+    )
     {
-        var code = Load(["--Code:Enabled=false", "--Code:Environments:a:Python=python3", .. settings.Split(' ', StringSplitOptions.RemoveEmptyEntries)]).Code;
+        var code = Load([
+            "--Code:Enabled=false",
+            "--Code:Environments:a:Python=python3",
+            .. settings.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+        ]).Code;
 
         Assert.Equal(launcher, code.LauncherOf(code.Environments["a"]));
         Assert.Equal(network, code.NetworkOf(code.Environments["a"]));

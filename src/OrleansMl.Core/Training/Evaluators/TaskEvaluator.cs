@@ -57,7 +57,17 @@ public abstract class TaskEvaluator
     {
         ArgumentNullException.ThrowIfNull(sums);
         sums.Rows += unit.Length;
-        AddUnit(sums, unit);
+        if (unit is not [{ Weight: { } weight }])
+        {
+            AddUnit(sums, unit);
+            return;
+        }
+
+        // Scaling both sides of each ratio turns a mean into a weighted mean.
+        var own = new MetricSums();
+        AddUnit(own, unit);
+        foreach (var (name, ratio) in own.Ratios)
+            sums.Add(name, weight * ratio.Numerator, weight * ratio.Denominator);
     }
 
     /// <summary>Computes the metrics that the sums define, the most informative first.</summary>

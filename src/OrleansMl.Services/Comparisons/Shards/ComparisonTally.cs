@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
@@ -21,6 +22,15 @@ internal sealed class ComparisonTally(
     private readonly OutputComparisonAccumulator[] _tallies =
     [
         .. sides[0].Outputs.Select(_ => new OutputComparisonAccumulator(slices)),
+    ];
+
+    // Predictions need no weights, so a hold-out dataset may lack them.
+    private readonly string?[] _weights =
+    [
+        .. sides[0]
+            .Outputs.Select(output =>
+                dataset.Schema.FirstOrDefault(column => column.Name == output.SampleWeight)?.Name
+            ),
     ];
 
     private long _rows;
@@ -50,7 +60,7 @@ internal sealed class ComparisonTally(
         {
             if (!outputs.Any(output => output.HasTruth(columns[output.Truth.Name], row)))
                 WithoutTruth++;
-            if (!Add(_tallies, predictions, parts, row, RowKey.Of(dataset, model, columns, row)))
+            if (!Add(predictions, columns, parts, row))
                 Unanswered++;
         }
         return _rows += predicted.Rows.Length;
@@ -58,11 +68,16 @@ internal sealed class ComparisonTally(
 
     public List<SliceScore> ToScores() =>
         [
-            .. from output in _tallies.Zip(sides[0].Outputs)
+            .. from output in _tallies.Zip(sides[0].Outputs, _weights)
             from score in output.First.ToScores()
             select score with
             {
                 Output = _tallies.Length > 1 ? output.Second.Name : null,
+                SampleWeight = output.Third,
+                Loss =
+                    output.Third is null || score.Loss is null
+                        ? score.Loss
+                        : $"{score.Loss}, weighted by {output.Third}",
             },
         ];
 
@@ -71,6 +86,7 @@ internal sealed class ComparisonTally(
         HashSet<string?> names =
         [
             .. RowKey.ColumnsOf(dataset, model),
+            .. _weights,
             .. sides
                 .SelectMany(side => side.Outputs)
                 .SelectMany(output => (output.Context?.Columns ?? []).Append(output.Truth.Name)),
@@ -91,16 +107,16 @@ internal sealed class ComparisonTally(
     }
 
     /// <summary>Counts a row for each output that all versions predicted. Returns false if only the baseline predicted an output.</summary>
-    private static bool Add(
-        OutputComparisonAccumulator[] tallies,
+    private bool Add(
         List<Dictionary<int, ScoredPrediction>[]> predictions,
+        Dictionary<string, ColumnBatch> columns,
         IReadOnlyList<ColumnBatch>? parts,
-        int row,
-        RowKey? key
+        int row
     )
     {
+        var key = RowKey.Of(dataset, model, columns, row);
         var isAnswered = true;
-        for (var i = 0; i < tallies.Length; i++)
+        for (var i = 0; i < _tallies.Length; i++)
         {
             ScoredPrediction? beside =
                 predictions.Count > 1 && predictions[1][i].TryGetValue(row, out var other)
@@ -108,10 +124,33 @@ internal sealed class ComparisonTally(
                     : null;
             if (!predictions[0][i].TryGetValue(row, out var prediction))
                 isAnswered &= beside is null;
-            else if (predictions.Count == 1 || beside is not null)
-                tallies[i]
-                    .Add(prediction with { Key = key }, beside, slice => parts![slice].Texts![row]);
+            else if (
+                (predictions.Count == 1 || beside is not null)
+                && ReadWeight(_weights[i], columns, row) is var weight and not 0
+            )
+                _tallies[i]
+                    .Add(
+                        prediction.WithWeight(weight) with
+                        {
+                            Key = key,
+                        },
+                        beside?.WithWeight(weight),
+                        slice => parts![slice].Texts![row]
+                    );
         }
         return isAnswered;
+    }
+
+    private double? ReadWeight(string? column, Dictionary<string, ColumnBatch> columns, int row)
+    {
+        if (column is null)
+            return null;
+
+        var weight = ComparedOutput.NumberOf(columns[column], row);
+        return weight is >= 0 and < double.PositiveInfinity
+            ? weight
+            : throw new InvalidInputException(
+                $"{dataset.Id}: expected a sample weight of at least 0 in '{column}' for every labeled row, got {(weight is null ? "a missing value" : $"{weight}")}. Correct or remove such rows."
+            );
     }
 }

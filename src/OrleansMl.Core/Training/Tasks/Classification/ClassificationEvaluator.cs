@@ -82,9 +82,9 @@ public sealed class ClassificationEvaluator(ModelSignature? signature = null)
         if (name is not CalibrationError)
             return base.Estimate(sums, name);
 
-        var rows = sums[MetricNames.LogLoss].Count;
+        var rows = sums[MetricNames.LogLoss];
         var gaps = Bins.Sum(bin => Math.Abs(sums[bin].Numerator - sums[bin].Denominator));
-        return rows == 0 ? null : new(gaps / rows, null, rows);
+        return rows.Count == 0 ? null : new(gaps / rows.Denominator, null, rows.Count);
     }
 
     public (double Gain, string Loss) Compare(ScoredRow own, ScoredRow other) =>

@@ -99,6 +99,9 @@ public sealed class RegressionEvaluator(double? quantile = null, double? varianc
             : null;
     }
 
+    /// <summary>Returns the true value of a row that this class has scored.</summary>
+    internal static double TargetOf(ScoredRow row) => row[Target];
+
     public (double Gain, string Loss) Compare(ScoredRow own, ScoredRow other) =>
         quantile is not null ? (other[Pinball] - own[Pinball], "pinball loss")
         : variancePower is not null ? (other[UnitDeviance] - own[UnitDeviance], "deviance")
