@@ -31,7 +31,7 @@ internal static class TrainQuery
     {
         var request = context.Request;
         var reference = DatasetReference.Parse(Field(request, "dataset") ?? "");
-        Caller.Require(context, Permission.Read, ResourceKind.Dataset, reference.Name);
+        await DataAccess.RequireDatasetAsync(context, reference.Name);
         var dataset = await context
             .Grain<IDatasetGrain>(reference.Name)
             .GetPublicVersionAsync(reference.Version, context.RequestAborted)

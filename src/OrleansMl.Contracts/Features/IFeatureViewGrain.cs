@@ -43,7 +43,7 @@ public interface IFeatureViewGrain : IGrainWithStringKey
     /// <exception cref="UnavailableException">A requested feature view is not published yet.</exception>
     [AlwaysInterleave]
     [Alias("Read")]
-    [ClientAccess(Permission.Read | Permission.Predict, ClientScope.None)]
+    [ClientAccess(Permission.Read | Permission.Predict)]
     [GrainResource(AccessTarget.Checked)]
     Task<FeatureResponse> ReadAsync(FeatureRequest request, CancellationToken cancellationToken);
 

@@ -54,11 +54,14 @@ public static class ResourceUses
         if (watch?.Payloads is { } payloads)
             yield return ResourceUse.Store(
                 ResourceKind.Dataset,
-                payloads.Dataset ?? $"{model}-payloads"
+                payloads.Dataset ?? RequestLogOf(model)
             );
         if (watch?.Reference is { } reference)
             yield return ResourceUse.Read(ResourceKind.Dataset, reference.Name);
     }
+
+    /// <summary>Returns the name of the dataset that logs a model's requests, unless its policy names another.</summary>
+    public static string RequestLogOf(string model) => $"{model}-payloads";
 
     /// <summary>Lists what a federated job uses.</summary>
     public static IEnumerable<ResourceUse> Of(FederatedSpec job)

@@ -68,7 +68,7 @@ internal sealed class BundleImport(
         foreach (var entry in bundle.Manifest.Versions)
         {
             await RequireTargetAsync(NameOf(entry), entry);
-            entries.Add(await features.ConnectAsync(entry, NameOf(entry), Aborted));
+            entries.Add(await features.ConnectAsync(entry, NameOf(entry), MayReadAsync, Aborted));
         }
 
         foreach (var path in bundle.Paths.Values)
@@ -109,6 +109,9 @@ internal sealed class BundleImport(
             commandId,
             history
         );
+
+        Task<bool> MayReadAsync(string view) =>
+            DataAccess.MayReadAsync(context, ResourceKind.FeatureView, view);
 
         string NameOf(BundleEntry entry) =>
             entry.Suffix.Length == 0 ? model : $"{model}-{entry.Suffix}";

@@ -30,8 +30,7 @@ internal static class FeastEndpoint
         var features = body.FeatureService is { Length: > 0 } service
             ? await FeaturesOfServiceAsync(service, context)
             : body.Features;
-        FeatureEndpoints.RequireViews(context, features);
-        var reading = await store.FindAsync(features, context.RequestAborted);
+        var reading = await FeatureEndpoints.FindAsync(store, features, context);
         var keys = JoinKeys(body, reading.Keys);
 
         var at = store.MomentOf(null);

@@ -76,6 +76,7 @@ internal static class FeatureEndpoints
             .WithSummary("Delete an unused feature view");
         features
             .MapPost("/read", ReadAsync)
+            .Needs(Permission.Read | Permission.Predict, ModelScope.All)
             .ChecksProject()
             .WithName("readFeatures")
             .WithSummary("Read the features of the given keys")
@@ -85,7 +86,7 @@ internal static class FeatureEndpoints
         routes
             .MapPost("/get-online-features", FeastEndpoint.ReadAsync)
             .InArea("Features")
-            .Needs(Permission.Read | Permission.Predict)
+            .Needs(Permission.Read | Permission.Predict, ModelScope.All)
             .ChecksProject()
             .WithName("getOnlineFeatures")
             .WithSummary(
@@ -167,8 +168,7 @@ internal static class FeatureEndpoints
     {
         var body = await RequestBodies.ReadJsonAsync<FeatureReadBody>(context);
         FeatureStore.RequireRows(body.Rows.Count);
-        RequireViews(context, body.Features);
-        var reading = await store.FindAsync(body.Features, context.RequestAborted);
+        var reading = await FindAsync(store, body.Features, context);
         var at = store.MomentOf(ToUtc(body.At));
         // Buffer the response, so that a failed read yields an error rather than partial output.
         using var json = new PooledBufferWriter(InitialBufferSize);
@@ -197,11 +197,17 @@ internal static class FeatureEndpoints
             { } utc => new DateTimeOffset(utc.Ticks, TimeSpan.Zero),
         };
 
-    /// <summary>Checks that the caller may read the view of each requested feature.</summary>
-    internal static void RequireViews(HttpContext context, IReadOnlyList<string> features)
+    /// <summary>Prepares a lookup of features, if the caller may read all their views.</summary>
+    internal static ValueTask<FeatureReading> FindAsync(
+        FeatureStore store,
+        IReadOnlyList<string> features,
+        HttpContext context
+    )
     {
         foreach (var view in FeatureStore.ViewsOf(features))
             Caller.Require(context, ResourceKind.FeatureView, view);
+
+        return store.FindAsync(features, Caller.Of(context).Grant, context.RequestAborted);
     }
 
     private static Dictionary<string, string?> Texts(IReadOnlyDictionary<string, JsonElement> row)

@@ -93,7 +93,7 @@ internal static class ModelImportQuery
             return null;
 
         QueryReading.Name(name, "dataset");
-        Caller.Require(context, Permission.Read, ResourceKind.Dataset, name);
+        await DataAccess.RequireDatasetAsync(context, name);
         // Everyone who may read the model sees the dataset's statistics in its monitoring.
         var projects = context.RequestServices.GetRequiredService<IProjects>();
         var project = projects.OwnerOf(model);

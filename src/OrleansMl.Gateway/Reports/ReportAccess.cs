@@ -28,7 +28,7 @@ internal static class ReportAccess
             var id in new[] { report.Dataset, report.TrainingDataset }.OfType<DatasetVersionId>()
         )
         {
-            Caller.Require(context, Permission.Read, ResourceKind.Dataset, id.Name);
+            await DataAccess.RequireDatasetAsync(context, id.Name);
 
             // A report outlives its task, so its dataset may have become private since.
             var dataset = await context

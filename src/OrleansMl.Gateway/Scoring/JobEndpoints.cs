@@ -222,6 +222,9 @@ internal static class JobEndpoints
     )
     {
         var job = await FindAsync(id, context);
+        if (job.Spec is { Dataset: { } scored, Keep.Count: > 0 })
+            await DataAccess.RequireCopyAsync(context, scored.Name);
+
         var chunks = job.Chunks.Where(chunk => chunk.Artifact is not null).ToList();
         if (job.Spec.Dataset is null || part < 0 || part >= chunks.Count)
             throw new NotFoundException(

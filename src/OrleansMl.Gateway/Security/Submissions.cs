@@ -37,7 +37,7 @@ internal static class Submissions
         return qualified;
     }
 
-    /// <summary>Throws if the caller's key is limited to some models and a written resource feeds another model.</summary>
+    /// <summary>Throws if the caller's key is limited to some models and a resource belongs to another model.</summary>
     public static Task RequireScopeAsync(HttpContext context, IEnumerable<ResourceUse> uses) =>
         context
             .RequestServices.GetRequiredService<ModelScopeGuard>()

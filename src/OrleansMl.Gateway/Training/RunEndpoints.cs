@@ -185,7 +185,7 @@ internal static class RunEndpoints
     private static async Task<IResult> TemplateAsync(HttpContext context)
     {
         var templateRequest = await RequestBodies.ReadJsonAsync<RunTemplateRequest>(context);
-        Caller.Require(context, ResourceKind.Dataset, templateRequest.Dataset ?? "");
+        await DataAccess.RequireDatasetAsync(context, templateRequest.Dataset ?? "");
         return Results.Text(
             await RunTemplates.WriteAsync(context, templateRequest),
             DocumentText.AllTypes[0],

@@ -36,9 +36,11 @@ public sealed class BundledFeatures(IGrainFactory grains, IProjects projects)
     }
 
     /// <summary>Points an entry's inputs at the identical views that a model may read, and makes the others ordinary inputs.</summary>
+    /// <param name="mayRead">Checks whether the importer may read a view, whose values the model could return.</param>
     public async Task<BundleEntry> ConnectAsync(
         BundleEntry entry,
         string model,
+        Func<string, Task<bool>> mayRead,
         CancellationToken cancellationToken
     )
     {
@@ -49,6 +51,7 @@ public sealed class BundledFeatures(IGrainFactory grains, IProjects projects)
                 view.Split('@')[0],
                 entry.FeatureViews.GetValueOrDefault(view),
                 model,
+                mayRead,
                 cancellationToken
             );
 
@@ -78,6 +81,7 @@ public sealed class BundledFeatures(IGrainFactory grains, IProjects projects)
         string view,
         string? definition,
         string model,
+        Func<string, Task<bool>> mayRead,
         CancellationToken cancellationToken
     )
     {
@@ -85,6 +89,7 @@ public sealed class BundledFeatures(IGrainFactory grains, IProjects projects)
             definition is null
             || !ResourceName.IsValid(view)
             || !projects.MayRead(projects.OwnerOf(model), ResourceKind.FeatureView, view)
+            || !await mayRead(view)
         )
             return null;
 

@@ -25,6 +25,7 @@ public static class FeatureServiceCollectionExtensions
             .AddShardWork<DigestWork>(DigestWork.Name)
             .AddShardWork<SegmentWork>(SegmentWork.Name)
             .AddShardWork<JoinWork>(JoinWork.Name)
+            .AddSingleton<ViewReadGuard>()
             .AddSingleton<FeatureStore>()
             .AddSingleton(provider => new EventFeatures(
                 provider.GetRequiredService<FeatureStore>()

@@ -26,6 +26,7 @@ public sealed partial class FeatureStore(
     IEventLog events,
     EventSignals signals,
     IProjects projects,
+    ViewReadGuard guard,
     IHostApplicationLifetime lifetime,
     TimeProvider time,
     ILogger<FeatureStore> logger
@@ -53,7 +54,7 @@ public sealed partial class FeatureStore(
         foreach (var view in ViewsOf(request.Features))
             ChangeNotes.Require(ResourceKind.FeatureView, view);
 
-        var reading = await FindAsync(request.Features, cancellationToken);
+        var reading = await FindAsync(request.Features, ChangeNotes.Grant, cancellationToken);
         RequireRows(request.Rows.Count);
         var at = MomentOf(request.At);
         List<IReadOnlyList<string?>> rows = [];
@@ -83,10 +84,20 @@ public sealed partial class FeatureStore(
 
     /// <summary>Prepares a lookup of features in a single snapshot.</summary>
     /// <param name="features">Such as <c>carriers</c> and <c>carriers:late_share</c>.</param>
+    /// <param name="caller">The caller that receives the values; null for the cluster itself.</param>
+    /// <exception cref="AccessRefusedException">A view holds a model's records, and the caller may only predict.</exception>
     public async ValueTask<FeatureReading> FindAsync(
         IReadOnlyList<string> features,
+        AccessGrant? caller,
         CancellationToken cancellationToken
-    ) => (await GetAsync(features, cancellationToken)).Read(features);
+    )
+    {
+        var served = await GetAsync(features, cancellationToken);
+        if (caller is not null)
+            await guard.RequireAsync(caller, served, ViewsOf(features), cancellationToken);
+
+        return served.Read(features);
+    }
 
     /// <summary>Converts a time, by default the current one, to a feature timestamp.</summary>
     public long MomentOf(DateTimeOffset? at) =>

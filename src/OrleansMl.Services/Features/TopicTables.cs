@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
@@ -79,7 +80,7 @@ public sealed class TopicTables(
     }
 
     /// <summary>Returns the source of the dataset versions that append a topic's events.</summary>
-    internal static string SourceOf(string topic) => $"events of topic {topic}";
+    internal static string SourceOf(string topic) => DatasetSources.Events + topic;
 
     /// <summary>Checks whether the topic has an event that a dataset version lacks.</summary>
     internal async Task<bool> HasNewEventsAsync(

@@ -91,12 +91,18 @@ public sealed class Derivations(ICatalog catalog)
         ListAllAsync(prefix, [operation], cancellationToken)
             .Where(step => step.Made.StartsWith(prefix, StringComparison.Ordinal));
 
-    /// <summary>Lists the steps that derived another resource from any version of a resource, such as <c>data/orders</c>.</summary>
+    /// <summary>Lists the steps that produced or used any version of a resource, such as <c>data/orders</c>.</summary>
+    public IAsyncEnumerable<Derivation> ListStepsOfAnyVersionAsync(
+        string resource,
+        CancellationToken cancellationToken
+    ) => ListAllAsync($"{resource}@", [], cancellationToken);
+
+    /// <summary>Lists the steps that derived another resource from any version of a resource.</summary>
     public IAsyncEnumerable<Derivation> ListUsesOfAnyVersionAsync(
         string resource,
         CancellationToken cancellationToken
     ) =>
-        ListAllAsync($"{resource}@", [], cancellationToken)
+        ListStepsOfAnyVersionAsync(resource, cancellationToken)
             .Where(step => !step.Made.StartsWith($"{resource}@", StringComparison.Ordinal));
 
     private async IAsyncEnumerable<Derivation> ListAllAsync(

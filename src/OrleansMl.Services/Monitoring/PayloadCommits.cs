@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Serving;
@@ -19,7 +20,7 @@ internal sealed class PayloadCommits(
 )
 {
     /// <summary>Precedes the model's name in the source of a log's versions.</summary>
-    public const string SourcePrefix = "calls of model ";
+    public const string SourcePrefix = DatasetSources.Requests;
 
     // A manifest lists every shard and must fit in a message.
     private const int MaxShards = 1_000;

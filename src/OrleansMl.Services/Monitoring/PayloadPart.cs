@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Monitoring;
 
@@ -11,5 +12,5 @@ internal sealed record PayloadPart(
     DateTimeOffset Began
 )
 {
-    public string Dataset => Policy.Dataset ?? $"{Model}-payloads";
+    public string Dataset => Policy.Dataset ?? ResourceUses.RequestLogOf(Model);
 }

@@ -1,22 +1,30 @@
-using OrleansMl.Contracts.Lineage;
+using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Services.Projects;
 
 /// <summary>
-/// Keeps a key that is limited to some models from changing a dataset, feature view or labeling that feeds any other model. Topics need no
-/// check, because only keys for all models can access them.
+/// Protects data like the models that it belongs to (<see cref="DataOwnership"/>), at every entrance. It follows <see cref="AccessPolicy"/>,
+/// which decides by names alone. A key that is limited to some models reads and changes no other model's data, and a caller that may only
+/// predict reads none of a model's records.
 /// </summary>
-public sealed class ModelScopeGuard(Derivations derivations, IProjects projects)
+public sealed class ModelScopeGuard(
+    Derivations derivations,
+    ICatalog catalog,
+    IProjects projects,
+    AccessPolicy policy,
+    IGrainFactory grains
+)
 {
-    private const string Model = "model/";
+    private const string Remedy = "ask an administrator for an API key with access to that model";
 
-    /// <summary>Throws if the caller is limited to some models and one of the written resources feeds another model.</summary>
+    /// <summary>Throws if a task or definition would read or change data that the caller may not.</summary>
     /// <param name="caller">The caller; null for a call from a silo.</param>
     /// <param name="uses">The resources. They are not enumerated for a caller with access to all models.</param>
-    /// <exception cref="AccessRefusedException">The change would affect a model outside the caller's scope.</exception>
+    /// <exception cref="AccessRefusedException">A resource belongs to a model outside the caller's scope.</exception>
     public async Task RequireAsync(
         AccessGrant? caller,
         IEnumerable<ResourceUse> uses,
@@ -26,100 +34,138 @@ public sealed class ModelScopeGuard(Derivations derivations, IProjects projects)
         if (caller is null || caller.Models.All)
             return;
 
-        foreach (var use in uses)
+        var graph = new DataGraph(derivations, catalog, cancellationToken);
+        foreach (var use in uses.OrderBy(use => !use.IsWrite))
         {
-            if (await DenialAsync(caller, use, cancellationToken) is { } denial)
+            if (await DenyLimitedAsync(caller, use, graph, cancellationToken) is { } denial)
                 throw new AccessRefusedException(denial);
         }
     }
 
-    /// <summary>Returns why a caller may not perform an operation on the resource that it addresses, or null if it may.</summary>
-    public Task<string?> DenialAsync(
+    /// <summary>Returns why a caller that is limited to some models may not perform an operation on the resource that it addresses, or null.</summary>
+    public async Task<string?> DenialAsync(
         AccessGrant caller,
         AccessRule rule,
         string name,
         CancellationToken cancellationToken
     )
     {
-        var isChange =
-            rule.Target is AccessTarget.Resource
-            && (rule.Any & (Permission.Read | Permission.Predict)) == Permission.None;
-        return isChange
-            ? DenialAsync(caller, ResourceUse.Change(rule.Kind, name), cancellationToken)
-            : Task.FromResult<string?>(null);
+        if (rule.Target is not AccessTarget.Resource || DataGraph.NodeOf(rule.Kind, name) is null)
+            return null;
+
+        var use =
+            (rule.Any & (Permission.Read | Permission.Predict)) == Permission.None
+                ? ResourceUse.Change(rule.Kind, name)
+                : ResourceUse.Read(rule.Kind, name);
+        var graph = new DataGraph(derivations, catalog, cancellationToken);
+        return await DenyLimitedAsync(caller, use, graph, cancellationToken);
     }
 
-    private async Task<string?> DenialAsync(
+    /// <summary>Returns why any caller may not read the values of a dataset or feature view, or null if it may.</summary>
+    public async Task<string?> ReadDenialAsync(
         AccessGrant caller,
+        ResourceKind kind,
+        string name,
+        CancellationToken cancellationToken
+    )
+    {
+        var use = ResourceUse.Read(kind, name);
+        var graph = new DataGraph(derivations, catalog, cancellationToken);
+        if (!caller.Models.All)
+            return await DenyLimitedAsync(caller, use, graph, cancellationToken);
+
+        return !MayReadRecords(caller, use) && await HoldsRecordsAsync(use, cancellationToken)
+            ? DenyRecords(caller, use)
+            : null;
+    }
+
+    /// <summary>Checks whether the caller's roles cover a resource even if it holds a model's records.</summary>
+    internal bool MayReadRecords(AccessGrant caller, ResourceUse use) =>
+        policy.Allows(caller, Permission.Read, use.Kind, use.Name);
+
+    /// <summary>Checks whether a resource holds, or derives from, a model's outcomes, requests or histories.</summary>
+    internal async Task<bool> HoldsRecordsAsync(
         ResourceUse use,
         CancellationToken cancellationToken
     )
     {
-        if (caller.Models.All || !use.IsWrite || NodeTypeOf(use.Kind) is null)
-            return null;
-        if (await FindModelOutsideAsync(use, caller.Models, cancellationToken) is not { } model)
-            return null;
-
-        var subject =
-            projects.OwnerOf(model) == projects.OwnerOf(use.Name)
-                ? $"model '{model}'"
-                : "a model of another project";
-        return $"'{caller.Name}' is limited to the models {caller.Models}. The caller cannot change {use}, because {subject} depends on it. Save your data under another name, or ask an administrator for an API key with access to that model.";
+        var ownership = new DataOwnership(new(derivations, catalog, cancellationToken));
+        var claims = await ownership.FindClaimsAsync(DataGraph.NodeOf(use.Kind, use.Name)!);
+        return claims.Exists(claim => claim.Kind is DataClaimKind.Records);
     }
 
-    /// <summary>Follows the lineage of all versions downstream, through feature views and derived datasets.</summary>
-    private async Task<string?> FindModelOutsideAsync(
-        ResourceUse changed,
-        ModelPatterns scope,
+    internal static string DenyRecords(AccessGrant caller, ResourceUse use) =>
+        $"'{caller.Name}' is not allowed to read {use}, because it holds the histories, outcomes or requests of a model's users. That requires {RolePermissions.DescribeRequired(Permission.Read)}.";
+
+    private async Task<string?> DenyLimitedAsync(
+        AccessGrant caller,
+        ResourceUse use,
+        DataGraph graph,
         CancellationToken cancellationToken
     )
     {
-        var start = $"{NodeTypeOf(changed.Kind)}/{changed.Name}";
-        HashSet<string> seen = [start];
-        Queue<string> pending = new([start]);
-        while (pending.TryDequeue(out var resource))
-        {
-            await foreach (
-                var step in derivations.ListUsesOfAnyVersionAsync(resource, cancellationToken)
-            )
-            {
-                if (!PassesOn(resource, step))
-                    continue;
+        if (caller.Models.All)
+            return null;
+        if (use.Kind is ResourceKind.Model)
+            return AccessPolicy.ModelDenial(caller, use.Name);
 
-                // A scoring job's model is an input of its step, not the product.
-                IEnumerable<string> affected =
-                    step.Operation == "scoring" ? [step.Made, .. step.Inputs] : [step.Made];
-                var outside = affected
-                    .Where(IsModel)
-                    .Select(node => WithoutVersion(node)[Model.Length..])
-                    .FirstOrDefault(model => !scope.Permit(model));
-                if (outside is not null)
-                    return outside;
-
-                if (
-                    step.Made.Contains('@', StringComparison.Ordinal)
-                    && seen.Add(WithoutVersion(step.Made))
-                )
-                    pending.Enqueue(WithoutVersion(step.Made));
-            }
-        }
-        return null;
+        var reason =
+            use.Kind is ResourceKind.Topic
+                ? await FindTopicReasonAsync(caller.Models, use, graph, cancellationToken)
+                : await FindDataReasonAsync(caller, use, graph);
+        return reason is null
+            ? null
+            : $"'{caller.Name}' is limited to the models {caller.Models}. The caller cannot {(use.IsWrite ? "change" : "read")} {use}, because {reason}.";
     }
 
-    // The caller may change a model in its scope anyway. Only federated versions inherit that model's feature views.
-    private static bool PassesOn(string resource, Derivation step) =>
-        !IsModel(resource) || step.Operation == "rounds";
+    // The only topic that a limited key can name is the one that its recommender's run creates, or already reads.
+    private async Task<string?> FindTopicReasonAsync(
+        ModelPatterns scope,
+        ResourceUse use,
+        DataGraph graph,
+        CancellationToken cancellationToken
+    ) =>
+        use.Access is ResourceAccess.Store
+        && (
+            (await graph.FindRecommendersAsync(use.Name)).Any(model => scope.Permit(model))
+            || await grains.GetGrain<ITopicSettingsGrain>(use.Name).GetAsync(cancellationToken)
+                is null
+        )
+            ? null
+            : "topics require access to all models";
 
-    private static string? NodeTypeOf(ResourceKind kind) =>
-        kind switch
+    private async Task<string?> FindDataReasonAsync(
+        AccessGrant caller,
+        ResourceUse use,
+        DataGraph graph
+    )
+    {
+        if (DataGraph.NodeOf(use.Kind, use.Name) is not { } resource)
+            return null;
+        if (!MayReadRecords(caller, use))
+            return "without the Read permission for it, such a key gets only what those models return";
+
+        if (use.IsWrite)
         {
-            ResourceKind.Dataset => "data",
-            ResourceKind.FeatureView => "feature",
-            ResourceKind.Labeling => "labeling",
-            _ => null,
+            var dependents = await graph.FindDependentsAsync(resource);
+            if (dependents.FirstOrDefault(model => !caller.Models.Permit(model)) is { } outside)
+                return $"{Describe(outside)} depends on it. Save your data under another name, or {Remedy}";
+        }
+
+        var claims = await new DataOwnership(graph).FindClaimsAsync(resource);
+        return claims.Find(claim => !claim.Models.Any(model => caller.Models.Permit(model))) switch
+        {
+            null => null,
+            { Models.Count: 0 } => "it holds the events of a topic that feeds none of those models",
+            { Kind: DataClaimKind.Name } claim =>
+                $"its name is reserved for {Describe(claim.Models.First())}. Choose another name, or {Remedy}",
+            var claim =>
+                $"it holds data of {Describe(claim.Models.First())}. Use other data, or {Remedy}",
         };
 
-    private static bool IsModel(string node) => node.StartsWith(Model, StringComparison.Ordinal);
-
-    private static string WithoutVersion(string node) => node.Split('@')[0];
+        string Describe(string model) =>
+            projects.OwnerOf(model) == projects.OwnerOf(use.Name)
+                ? $"model '{model}'"
+                : "a model of another project";
+    }
 }

@@ -391,8 +391,8 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo)
                 )
         );
 
-        // The key still reads everything, and changes what feeds only its own models.
-        await limited.SucceedAsync("GET datasets/shop.parcels");
+        // The key reads and changes what feeds only its own models.
+        await limited.FailAsync(Forbidden, "it holds data of", "GET datasets/shop.parcels");
         await limited.SucceedAsync("POST datasets/shop.extra/import-path", file);
         (
             await limited.OmlAsync(

@@ -43,7 +43,10 @@ public sealed class SiloProofTests
             new AccessPolicy(ProjectTable.Empty),
             new ModelScopeGuard(
                 new Derivations(new MemoryCatalog(new FaultPlan())),
-                ProjectTable.Empty
+                new MemoryCatalog(new FaultPlan()),
+                ProjectTable.Empty,
+                new AccessPolicy(ProjectTable.Empty),
+                grains: null!
             ),
             new MemoryAuditLog(),
             Options.Create(new ClusterOptions { ClusterId = "oml" }),

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Origins;
 
 namespace OrleansMl.Core.Datasets.Outcomes;
 
@@ -10,7 +11,7 @@ public static class OutcomeSource
     public const string TimeColumn = "predicted_at";
     public const string CauseColumn = "held_cause";
 
-    private const string Prefix = "outcomes of model ";
+    private const string Prefix = DatasetSources.Outcomes;
 
     public static IReadOnlyList<string> Columns { get; } =
     [IdColumn, RowColumn, TimeColumn, CauseColumn];

@@ -376,9 +376,11 @@ public sealed record TrainingConfig : IUsesResources
     }
 
     /// <summary>Returns the name of the dataset that receives the rows joined with <see cref="Features"/>.</summary>
-    public string GetJoinedDatasetName()
+    public string GetJoinedDatasetName() => JoinedDatasetOf(Model);
+
+    internal static string JoinedDatasetOf(string model)
     {
         const string Suffix = "-rows";
-        return Model[..Math.Min(Model.Length, ResourceName.MaxLength - Suffix.Length)] + Suffix;
+        return model[..Math.Min(model.Length, ResourceName.MaxLength - Suffix.Length)] + Suffix;
     }
 }

@@ -42,7 +42,7 @@ internal sealed class DatasetPredictions(
             ?? throw RequestException.Invalid(
                 "dataset: expected a dataset name in the query string."
             );
-        Caller.Require(context, Permission.Read, ResourceKind.Dataset, name);
+        await DataAccess.RequireDatasetAsync(context, name);
         var split = QueryReading.Text(context.Request, "split");
         if (split is not null && !DatasetSplits.TryParse(split, out _))
             throw RequestException.Invalid(

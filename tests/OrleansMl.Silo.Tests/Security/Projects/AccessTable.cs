@@ -73,9 +73,11 @@ internal static class AccessTable
         IModelInferenceGrain.DescribeAsync
         IPredictorGrain.GetSignatureAsync => $@1
         GET /api/v1/features/{view}
+        IFeatureViewGrain.GetAsync
+
+        reader predictor trainer operator admin | shared | all models
         POST /api/v1/features/read <- {"features":["$:f"],"rows":[{"k":1}]}
         POST /get-online-features <- {"features":["$:f"],"entities":{"k":[1]}}
-        IFeatureViewGrain.GetAsync
         IFeatureViewGrain.ReadAsync => any
 
         reader trainer operator admin | own | all models

@@ -14,18 +14,30 @@ internal static class HistoryView
 {
     private const string Suffix = "-history";
 
+    // The stored description tells a model's own view from a user's view with a similar name.
+    private const string Description = "The users' events for the recommender ";
+
     private static readonly JsonSerializerOptions Readable = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
+    public static string NameOf(string model) =>
+        model[..Math.Min(model.Length, ResourceName.MaxLength - Suffix.Length)] + Suffix;
+
+    /// <summary>Returns the model whose run created a view; null for any other view.</summary>
+    public static string? FindModel(string view, string description) =>
+        description.StartsWith(Description, StringComparison.Ordinal)
+        && description[Description.Length..] is [.. var model, '.']
+        && NameOf(model) == view
+            ? model
+            : null;
+
     /// <summary>Returns the view that the configuration names, or else the model's own.</summary>
     public static TaskView Of(TrainingConfig config, string path)
     {
         var output = config.Outputs[0];
-        var own =
-            config.Model[..Math.Min(config.Model.Length, ResourceName.MaxLength - Suffix.Length)]
-            + Suffix;
+        var own = NameOf(config.Model);
         var view = new TaskView(
             output.History ?? own,
             path,
@@ -61,7 +73,7 @@ internal static class HistoryView
 
         (string Key, JsonNode? Value)[] entries =
         [
-            ("description", $"The users' events for the recommender {config.Model}."),
+            ("description", $"{Description}{config.Model}."),
             ("dataset", dataset.Id.Name),
             ("topic", output.Topic),
             ("keys", new JsonArray(output.User)),
