@@ -98,11 +98,10 @@ internal sealed class DataGraph(
                     step.Operation == "scoring" ? [step.Made, .. step.Inputs] : [step.Made];
                 models.UnionWith(affected.Select(ModelOf).OfType<string>());
 
-                if (
-                    step.Made.Contains('@', StringComparison.Ordinal)
-                    && seen.Add(WithoutVersion(step.Made))
-                )
-                    pending.Enqueue(WithoutVersion(step.Made));
+                // Anyone can take the name of a purged resource, so only that version's own uses count.
+                var next = LineageStubs.IsPurged(step) ? step.Made : WithoutVersion(step.Made);
+                if (step.Made.Contains('@', StringComparison.Ordinal) && seen.Add(next))
+                    pending.Enqueue(next);
             }
         }
         return models;
@@ -137,9 +136,13 @@ internal sealed class DataGraph(
             ? (await ListViewsAsync()).GetValueOrDefault(name)
             : null;
 
-    /// <summary>Lists the steps that derived another resource from any version of a resource.</summary>
-    public async Task<IEnumerable<Derivation>> ListUsesAsync(string resource) =>
-        (await ListStepsAsync(resource)).Where(step => WithoutVersion(step.Made) != resource);
+    /// <summary>Lists the steps that used a version, or that derived another resource from any version of a resource.</summary>
+    public async Task<IEnumerable<Derivation>> ListUsesAsync(string node) =>
+        (await ListStepsAsync(WithoutVersion(node))).Where(step =>
+            node.Contains('@', StringComparison.Ordinal)
+                ? step.Inputs.Contains(node)
+                : WithoutVersion(step.Made) != node
+        );
 
     public async Task<IEnumerable<string>> ListModelsAsync(string prefix) =>
         (await catalog.ListAllAsync(new(CatalogKinds.Model, [], prefix), cancellationToken)).Select(

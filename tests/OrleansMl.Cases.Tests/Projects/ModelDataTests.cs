@@ -125,7 +125,7 @@ public sealed class ModelDataTests(ProjectsSilo silo)
         (await silo.Shop.OmlAsync("model retrain shop.eta --continuous --follow")).Done();
         var job = await silo.Shop.SucceedAsync(
             "POST jobs",
-            "{ model: shop.eta, dataset: shop.eta-outcomes, output: shop.scored, keep: [late] }"
+            "{ model: shop.eta, dataset: shop.eta-outcomes, output: shop.scored, keep: [km] }"
         );
         await silo.Shop.WaitAsync($"jobs/{job.GetProperty("id")}");
         await DenyChangesAsync();
@@ -140,7 +140,7 @@ public sealed class ModelDataTests(ProjectsSilo silo)
                 ($"GET datasets/{dataset}/versions/1/rows", null),
                 ($"DELETE datasets/{dataset}", null),
                 ($"POST models/shop.eta-2/predict/dataset?dataset={dataset}", null),
-                ("POST runs/template", $$"""{"dataset": "{{dataset}}@1"}"""),
+                ("POST runs/template", $$"""{"dataset": "{{dataset}}@1", "targets": ["late"]}"""),
                 ("POST runs", $"{{ model: shop.eta-2, dataset: {dataset}, {Trees} }}"),
                 ("POST jobs", $"{{ model: shop.eta-2, dataset: {dataset} }}"),
             ];
