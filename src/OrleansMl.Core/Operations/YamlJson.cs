@@ -21,6 +21,7 @@ public static class YamlJson
         var stream = new YamlStream();
         try
         {
+            RequireFewNodes(yaml);
             stream.Load(new StringReader(yaml));
         }
         catch (YamlException e)
@@ -36,6 +37,23 @@ public static class YamlJson
             : throw new InvalidInputException(
                 $"Expected one YAML document, got {stream.Documents.Count}."
             );
+    }
+
+    // YamlStream would load a list of any length.
+    private static void RequireFewNodes(string yaml)
+    {
+        var parser = new Parser(new StringReader(yaml));
+        var events = 0;
+        while (parser.MoveNext())
+        {
+            // An entry of a mapping takes up to three events: its key, and the start and end of its value.
+            if (++events > 4 * MaxNodes)
+                throw new YamlException(
+                    parser.Current!.Start,
+                    parser.Current.End,
+                    $"expected at most {MaxNodes} values."
+                );
+        }
     }
 
     private static JsonNode? Node(YamlNode node, int depth, ref int nodes)

@@ -73,7 +73,8 @@ internal static class CodeEndpoints
             var body = await RequestBodies.ReadAsync(
                 context,
                 maxBytes,
-                nameof(GatewayOptions.MaxCodeBytes)
+                nameof(GatewayOptions.MaxCodeBytes),
+                BodyContent.Opaque
             )
         )
             size = Pack(name, body.Span, maxBytes, archive);

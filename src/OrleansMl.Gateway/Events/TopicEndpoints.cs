@@ -128,7 +128,8 @@ internal static class TopicEndpoints
         using var body = await RequestBodies.ReadAsync(
             context,
             context.Options.MaxBodyBytes,
-            nameof(GatewayOptions.MaxBodyBytes)
+            nameof(GatewayOptions.MaxBodyBytes),
+            BodyContent.Rows
         );
         return PublishBody.Read(body.Span);
     }

@@ -21,7 +21,8 @@ internal sealed class StepEndpoint(
         using var message = await RequestBodies.ReadAsync(
             context,
             options.Value.MaxBodyBytes,
-            nameof(GatewayOptions.MaxBodyBytes)
+            nameof(GatewayOptions.MaxBodyBytes),
+            BodyContent.Opaque
         );
         await steps.SendAsync(task, step, message.Memory, call);
         return Results.Ok();

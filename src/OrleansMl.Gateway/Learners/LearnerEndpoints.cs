@@ -155,7 +155,8 @@ internal static class LearnerEndpoints
 
         var body = await RequestBodies.ReadJsonAsync<KeyPredictBody>(
             context,
-            context.Options.MaxInferenceBytes
+            context.Options.MaxInferenceBytes,
+            content: BodyContent.Rows
         );
         var predictions = await services.Keys.PredictAsync(
             learner,

@@ -21,12 +21,13 @@ internal static class RequestBodies
             feature.MaxRequestBodySize = null;
     }
 
-    /// <summary>Reads the body.</summary>
-    /// <exception cref="RequestException">413: the body exceeds the limit.</exception>
+    /// <summary>Reads the body, and checks the <see cref="ListLimits"/>.</summary>
+    /// <exception cref="RequestException">413: the body exceeds the limit. 400: a list is too long.</exception>
     public static async ValueTask<PooledBody> ReadAsync(
         HttpContext context,
         long limit,
-        string option
+        string option,
+        BodyContent content = BodyContent.Document
     )
     {
         var request = context.Request;
@@ -50,11 +51,15 @@ internal static class RequestBodies
                     context.RequestAborted
                 );
                 if (read == 0)
-                    return new PooledBody(buffer, length);
+                    break;
                 length += read;
                 if (length > limit)
                     throw RequestException.TooLarge("The body", limit, option);
             }
+
+            if (length > ListLimits.MaxItems)
+                ListLimits.Check(buffer.AsSpan(0, length), content, context.Options.MaxInstances);
+            return new PooledBody(buffer, length);
         }
         catch
         {
@@ -77,12 +82,18 @@ internal static class RequestBodies
     public static async ValueTask<T> ReadJsonAsync<T>(
         HttpContext context,
         long limit,
-        bool areOthersPassedOver = false
+        bool areOthersPassedOver = false,
+        BodyContent content = BodyContent.Document
     )
         where T : class
     {
         RequireJson(context.Request);
-        using var body = await ReadAsync(context, limit, nameof(GatewayOptions.MaxBodyBytes));
+        using var body = await ReadAsync(
+            context,
+            limit,
+            nameof(GatewayOptions.MaxBodyBytes),
+            content
+        );
         return (
             areOthersPassedOver
                 ? JsonSerializer.Deserialize<T>(body.Span, ContractsJson.Options)

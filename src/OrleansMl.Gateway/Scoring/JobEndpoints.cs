@@ -128,7 +128,8 @@ internal static class JobEndpoints
         using var body = await RequestBodies.ReadAsync(
             context,
             context.Options.MaxInferenceBytes,
-            nameof(GatewayOptions.MaxInferenceBytes)
+            nameof(GatewayOptions.MaxInferenceBytes),
+            BodyContent.Opaque
         );
         var parsed = InferenceRequestReader.Read(body.Span, new TensorMemory());
         if (parsed.Missing.Count > 0)

@@ -8,6 +8,9 @@ namespace OrleansMl.Gateway.Serving;
 /// <summary>Reads the parameter <c>explain</c>.</summary>
 internal static class ExplainParameter
 {
+    // The parameter has no lists, and it is the only part of a prediction's body that is parsed as a document.
+    private const int MaxBytes = 64 << 10;
+
     /// <summary>Reads the next JSON value, which may be null.</summary>
     /// <exception cref="InvalidInputException">The value is not a valid explanation request.</exception>
     public static ExplanationRequest? Read(ref Utf8JsonReader reader)
@@ -15,6 +18,11 @@ internal static class ExplainParameter
         reader.Read();
         try
         {
+            var end = reader;
+            end.Skip();
+            if (end.BytesConsumed - reader.TokenStartIndex > MaxBytes)
+                throw new JsonException($"it is longer than {MaxBytes} bytes.");
+
             using var value = JsonDocument.ParseValue(ref reader);
             return OfText(value.RootElement.GetRawText());
         }

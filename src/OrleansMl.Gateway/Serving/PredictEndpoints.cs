@@ -156,7 +156,8 @@ internal static class PredictEndpoints
         using var body = await RequestBodies.ReadAsync(
             context,
             options.Value.MaxInferenceBytes,
-            nameof(GatewayOptions.MaxInferenceBytes)
+            nameof(GatewayOptions.MaxInferenceBytes),
+            BodyContent.Opaque
         );
         await service.PredictAsync(
             model,

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
 using OrleansMl.Gateway.Serving.Invocations;
 
@@ -10,7 +11,7 @@ public sealed class InvocationCsvTests
     {
         var body = "\uFEFFa,b\r\n x ,\"1\n\n\"\"2\"\"\"\r\n\r\n,\r\n\"\",3"u8;
 
-        var split = InvocationCsv.ToSplit(body, notes: []);
+        var split = ToSplit(body, notes: []);
 
         Assert.Equal("""["a","b"]""", split["columns"]!.ToJsonString());
         Assert.Equal(
@@ -24,7 +25,7 @@ public sealed class InvocationCsvTests
     {
         List<string> notes = [];
 
-        var split = InvocationCsv.ToSplit("a\n1\n\n\"\"\n"u8, notes);
+        var split = ToSplit("a\n1\n\n\"\"\n"u8, notes);
 
         Assert.Equal("""[["1"],[null]]""", split["data"]!.ToJsonString());
         Assert.StartsWith("skipped 1 blank line", Assert.Single(notes));
@@ -33,8 +34,14 @@ public sealed class InvocationCsvTests
     [Fact]
     public void Invalid_bytes_unclosed_quotes_and_an_empty_body_are_rejected()
     {
-        Assert.Throws<InvalidInputException>(() => InvocationCsv.ToSplit([.. "a\nK"u8, 0xF6], []));
-        Assert.Throws<InvalidInputException>(() => InvocationCsv.ToSplit("a\n\"1"u8, []));
-        Assert.Throws<InvalidInputException>(() => InvocationCsv.ToSplit([], []));
+        Assert.Throws<InvalidInputException>(() => ToSplit([.. "a\nK"u8, 0xF6], []));
+        Assert.Throws<InvalidInputException>(() => ToSplit("a\n\"1"u8, []));
+        Assert.Throws<InvalidInputException>(() => ToSplit([], []));
+    }
+
+    private static JsonNode ToSplit(ReadOnlySpan<byte> body, List<string> notes)
+    {
+        using var split = InvocationCsv.ToSplit(body, maxRows: 10, notes);
+        return JsonNode.Parse(split.RootElement.GetRawText())!;
     }
 }

@@ -19,6 +19,7 @@ using OrleansMl.Gateway.Serving.Grpc;
 namespace OrleansMl.Gateway.Federated.Grpc;
 
 /// <summary>The device protocol over gRPC. Shares its implementation, responses and errors with the HTTP endpoints.</summary>
+[BindServiceMethod(typeof(DeviceGrpcService), nameof(Bind))]
 internal sealed class DeviceGrpcService(
     DeviceAccess access,
     DeviceRegistrar registrar,
@@ -34,6 +35,9 @@ internal sealed class DeviceGrpcService(
     TimeProvider time
 ) : DeviceService.DeviceServiceBase
 {
+    public static void Bind(ServiceBinderBase binder, DeviceService.DeviceServiceBase service) =>
+        DeviceService.BindService(new ListLimitBinder(binder), service);
+
     /// <summary>The path prefix of all the service's methods.</summary>
     public const string Path = "/oml.federated.v1.DeviceService";
 
@@ -43,7 +47,10 @@ internal sealed class DeviceGrpcService(
 
     /// <summary>Maps this service.</summary>
     public static void MapService(IEndpointRouteBuilder routes) =>
-        routes.MapGrpcService<DeviceGrpcService>().IsOpen();
+        routes
+            .MapGrpcService<DeviceGrpcService>()
+            .IsOpen()
+            .Add(GrpcErrors.ReportUnreadableMessages);
 
     /// <summary>Maps the download of the protocol definition.</summary>
     public static void MapProto(IEndpointRouteBuilder routes)

@@ -55,7 +55,8 @@ internal static class ShapEndpoints
         var services = context.RequestServices;
         var body = await RequestBodies.ReadJsonAsync<ShapBody>(
             context,
-            context.Options.MaxInferenceBytes
+            context.Options.MaxInferenceBytes,
+            content: BodyContent.Rows
         );
         var route = await services
             .GetRequiredService<InferenceService>()

@@ -40,7 +40,10 @@ internal static class GrpcEndpoints
     public static void MapServices(IEndpointRouteBuilder routes)
     {
         routes.MapGrpcService<InferenceGrpcService>().Add(Declare);
-        routes.MapGrpcService<GrpcHealthService>().IsOpen();
+        routes
+            .MapGrpcService<GrpcHealthService>()
+            .IsOpen()
+            .Add(GrpcErrors.ReportUnreadableMessages);
         routes
             .MapGrpcReflectionService()
             .Needs(Permission.Predict | Permission.Read)
@@ -67,14 +70,7 @@ internal static class GrpcEndpoints
         endpoint.Metadata.Add(new RouteResource(AccessTarget.Checked));
         foreach (var declared in Of(grpc.Method.Name))
             endpoint.Metadata.Add(declared);
-        if (endpoint.RequestDelegate is { } call)
-            endpoint.RequestDelegate = async context =>
-            {
-                await call(context);
-                context
-                    .RequestServices.GetRequiredService<GrpcErrors>()
-                    .FixUnreadableMessageStatus(context);
-            };
+        GrpcErrors.ReportUnreadableMessages(endpoint);
         // Messages are limited individually. The server's body limit would cut off long streams and large messages.
         endpoint.Metadata.Add(new UnlimitedBody());
     }

@@ -2,7 +2,9 @@ using System.Globalization;
 using Google.Protobuf;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Gateway.Operations;
@@ -83,11 +85,24 @@ internal sealed partial class GrpcErrors(
         );
     }
 
+    /// <summary>Gives an endpoint's calls our own errors for messages that cannot be read.</summary>
+    public static void ReportUnreadableMessages(EndpointBuilder endpoint)
+    {
+        if (endpoint.RequestDelegate is { } call)
+            endpoint.RequestDelegate = async context =>
+            {
+                await call(context);
+                context
+                    .RequestServices.GetRequiredService<GrpcErrors>()
+                    .FixUnreadableMessageStatus(context);
+            };
+    }
+
     /// <summary>
     /// Corrects the framework's status for an unreadable message, which fails before any interceptor. The framework reports INTERNAL or
     /// UNKNOWN, or omits the limit. Called after the call ends.
     /// </summary>
-    public void FixUnreadableMessageStatus(HttpContext context)
+    private void FixUnreadableMessageStatus(HttpContext context)
     {
         if (
             context.Response.HasStarted
@@ -122,10 +137,11 @@ internal sealed partial class GrpcErrors(
             LogInternal(error, call.Method, ErrorMiddleware.TraceId(context));
     }
 
-    // Maps exceptions from reading a message, which our own calls never throw; null for any other.
+    // Maps exceptions from reading a message; null for any other.
     private static RequestException? OfReading(Exception error) =>
         error switch
         {
+            RequestException rejected => rejected,
             RpcException { StatusCode: StatusCode.Internal } framing => RequestException.Invalid(
                 $"The message could not be read: {framing.Status.Detail}"
             ),

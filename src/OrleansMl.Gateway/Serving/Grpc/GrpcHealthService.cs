@@ -1,13 +1,18 @@
 using Grpc.Core;
 using Grpc.Health.V1;
 using Orleans.Runtime;
+using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 
 /// <summary>gRPC's own health protocol, for probes and load balancers: serving while the silo is an active member of its cluster.</summary>
+[BindServiceMethod(typeof(GrpcHealthService), nameof(Bind))]
 internal sealed class GrpcHealthService(ServerHealth health) : Health.HealthBase
 {
     private const string Inference = "inference.GRPCInferenceService";
+
+    public static void Bind(ServiceBinderBase binder, Health.HealthBase service) =>
+        Health.BindService(new ListLimitBinder(binder), service);
 
     public override Task<HealthCheckResponse> Check(
         HealthCheckRequest request,

@@ -15,6 +15,7 @@ using OrleansMl.Gateway.Serving.Repository;
 namespace OrleansMl.Gateway.Serving.Grpc;
 
 /// <summary>The Open Inference Protocol over gRPC.</summary>
+[BindServiceMethod(typeof(InferenceGrpcService), nameof(Bind))]
 internal sealed class InferenceGrpcService(
     GrpcInference inference,
     InferenceService service,
@@ -26,6 +27,11 @@ internal sealed class InferenceGrpcService(
     IOptions<GatewayOptions> options
 ) : GRPCInferenceService.GRPCInferenceServiceBase
 {
+    public static void Bind(
+        ServiceBinderBase binder,
+        GRPCInferenceService.GRPCInferenceServiceBase service
+    ) => GRPCInferenceService.BindService(new ListLimitBinder(binder), service);
+
     public override Task<ServerLiveResponse> ServerLive(
         ServerLiveRequest request,
         ServerCallContext context

@@ -1,7 +1,9 @@
-using System.Text.Json.Nodes;
+using System.Buffers;
+using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Parsing;
+using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Serving.Invocations;
 
@@ -11,45 +13,73 @@ internal static class InvocationCsv
     private const string Name = "The CSV body";
 
     /// <exception cref="InvalidInputException">The body is not text, has no header line, or has an unclosed quotation mark.</exception>
-    public static JsonObject ToSplit(ReadOnlySpan<byte> body, List<string> notes)
+    /// <exception cref="RequestException">The body has too many rows or columns.</exception>
+    public static JsonDocument ToSplit(ReadOnlySpan<byte> body, int maxRows, List<string> notes)
     {
-        var rows = ReadRows(StrictText.Decode(body, Name), out var blankLines);
-        if (rows.Count == 0)
-            throw new InvalidInputException("The body is empty: expected CSV with a header line.");
-
-        if (blankLines > 0 && rows[0].Count == 1)
-            notes.Add(
-                $"skipped {Plurals.Count(blankLines, "blank line")}; write a missing value as \"\""
-            );
-
-        return new JsonObject
+        // The reader holds all fields of a record, so they are counted first.
+        foreach (var line in body.Split((byte)'\n'))
         {
-            ["columns"] = rows[0],
-            ["data"] = new JsonArray([.. rows.Skip(1)]),
-        };
-    }
+            if (body[line].Count((byte)',') >= ListLimits.MaxItems)
+                throw ListLimits.TooLong("columns");
+        }
 
-    private static List<JsonArray> ReadRows(string text, out int blankLines)
-    {
         // The body's limit bounds a record. The reader needs space for two more characters.
+        var text = StrictText.Decode(body, Name);
         using var reader = new RecordReader(new StringReader(text), Name, ',', text.Length + 2)
         {
             IsVerbatim = true,
             ReturnsEmptyRecords = true,
         };
+        do
+        {
+            if (!reader.Read())
+                throw new InvalidInputException(
+                    "The body is empty: expected CSV with a header line."
+                );
+        } while (IsBlank(reader));
 
-        blankLines = 0;
-        List<JsonArray> rows = [];
+        var json = new ArrayBufferWriter<byte>();
+        using var writer = new Utf8JsonWriter(json);
+        writer.WriteStartObject();
+        writer.WritePropertyName("columns");
+        WriteRecord(reader, writer);
+        var hasOneColumn = reader.Count == 1;
+
+        var blankLines = 0;
+        var rows = 0;
+        writer.WriteStartArray("data");
         while (reader.Read())
         {
-            if (reader is not { IsEmpty: true, Count: 1 })
-                rows.Add([.. Enumerable.Range(0, reader.Count).Select(ReadCell)]);
-            else if (rows.Count > 0)
+            if (IsBlank(reader))
                 blankLines++;
+            else if (++rows > maxRows)
+                throw ListLimits.TooLong("rows", maxRows);
+            else
+                WriteRecord(reader, writer);
         }
-        return rows;
+        writer.WriteEndArray();
+        writer.WriteEndObject();
+        writer.Flush();
 
-        JsonNode? ReadCell(int field) =>
-            reader[field].IsEmpty ? null : JsonValue.Create(reader.Untrimmed(field).ToString());
+        if (blankLines > 0 && hasOneColumn)
+            notes.Add(
+                $"skipped {Plurals.Count(blankLines, "blank line")}; write a missing value as \"\""
+            );
+        return JsonDocument.Parse(json.WrittenMemory);
+    }
+
+    private static bool IsBlank(RecordReader reader) => reader is { IsEmpty: true, Count: 1 };
+
+    private static void WriteRecord(RecordReader reader, Utf8JsonWriter writer)
+    {
+        writer.WriteStartArray();
+        for (var field = 0; field < reader.Count; field++)
+        {
+            if (reader[field].IsEmpty)
+                writer.WriteNullValue();
+            else
+                writer.WriteStringValue(reader.Untrimmed(field));
+        }
+        writer.WriteEndArray();
     }
 }

@@ -56,7 +56,8 @@ internal static class InvocationEndpoints
         using var body = await RequestBodies.ReadAsync(
             context,
             context.Options.MaxInferenceBytes,
-            nameof(GatewayOptions.MaxInferenceBytes)
+            nameof(GatewayOptions.MaxInferenceBytes),
+            isCsv ? BodyContent.Opaque : BodyContent.Rows
         );
         await service.PredictAsync(
             model,
@@ -64,7 +65,7 @@ internal static class InvocationEndpoints
             body.Memory,
             context.Options.MaxInstances,
             context,
-            new InvocationFormat(isCsv)
+            new InvocationFormat(isCsv, context.Options.MaxInstances)
         );
     }
 }

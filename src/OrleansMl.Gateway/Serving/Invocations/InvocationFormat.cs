@@ -8,14 +8,14 @@ using OrleansMl.Gateway.Serving.Json;
 namespace OrleansMl.Gateway.Serving.Invocations;
 
 /// <summary>The request and response of one call in the format of <c>mlflow models serve</c>.</summary>
-internal sealed class InvocationFormat(bool isCsv)
+internal sealed class InvocationFormat(bool isCsv, int maxInstances)
 {
     private List<string> _notes = [];
 
     /// <summary>Converts the body to that of a predict request.</summary>
     public ReadOnlyMemory<byte> ToInstances(ReadOnlySpan<byte> body, ModelSignature signature)
     {
-        (var instances, _notes) = InvocationReader.Read(body, isCsv, signature);
+        (var instances, _notes) = InvocationReader.Read(body, isCsv, signature, maxInstances);
         return instances;
     }
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -12,7 +11,11 @@ using OrleansMl.Gateway.Serving.Json;
 namespace OrleansMl.Gateway.Serving.Invocations;
 
 /// <summary>Rewrites the request forms of <c>mlflow models serve</c> as the body of a predict request.</summary>
-internal sealed partial class InvocationReader(ModelSignature signature, Utf8JsonWriter writer)
+internal sealed partial class InvocationReader(
+    ModelSignature signature,
+    int maxInstances,
+    Utf8JsonWriter writer
+)
 {
     private const string Split = "dataframe_split";
     private const string Records = "dataframe_records";
@@ -31,14 +34,18 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
     public static (ReadOnlyMemory<byte> Body, List<string> Notes) Read(
         ReadOnlySpan<byte> body,
         bool isCsv,
-        ModelSignature signature
+        ModelSignature signature,
+        int maxInstances
     )
     {
         List<string> notes = [];
-        var (form, content) = isCsv ? (Split, InvocationCsv.ToSplit(body, notes)) : ReadJson(body);
+        using var document = isCsv ? InvocationCsv.ToSplit(body, maxInstances, notes) : Parse(body);
+        var (form, content) = isCsv
+            ? (Split, document.RootElement)
+            : FindForm(document.RootElement);
         var buffer = new ArrayBufferWriter<byte>();
         using var writer = new Utf8JsonWriter(buffer);
-        var reader = new InvocationReader(signature, writer);
+        var reader = new InvocationReader(signature, maxInstances, writer);
 
         writer.WriteStartObject();
         writer.WriteStartArray(InstanceReader.Instances);
@@ -67,39 +74,64 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         return notes;
     }
 
-    private static (string Form, JsonNode? Content) ReadJson(ReadOnlySpan<byte> body)
+    // Python's json module writes a missing number as NaN, which is not JSON.
+    private static JsonDocument Parse(ReadOnlySpan<byte> body) =>
+        JsonDocument.Parse(
+            StringOrNaN()
+                .Replace(StrictText.Decode(body, "The body"), match =>
+                    match.Value == "NaN" ? "null" : match.Value
+                ),
+            Strict
+        );
+
+    private static (string Form, JsonElement Content) FindForm(JsonElement request)
     {
-        // Python's json module writes a missing number as NaN, which is not JSON.
-        var text = StringOrNaN()
-            .Replace(StrictText.Decode(body, "The body"), match =>
-                match.Value == "NaN" ? "null" : match.Value
-            );
-        var request = JsonNode.Parse(text, documentOptions: Strict) as JsonObject ?? [];
-        if (request["params"] is not (null or JsonObject { Count: 0 }))
+        if (
+            Find(request, "params") is { } parameters
+            && (
+                parameters.ValueKind is not JsonValueKind.Object
+                || parameters.GetPropertyCount() > 0
+            )
+        )
             throw new InvalidInputException(
                 "ONNX models take no 'params'. Remove 'params' from the request."
             );
 
-        string[] keys = [.. request.Select(pair => pair.Key).Where(key => key != "params")];
+        var keys = NamesOf(request).FindAll(key => key != "params");
         return keys is [var form] && Forms.Contains(form)
-            ? (form, request[form])
+            ? (form, request.GetProperty(form))
             : throw new InvalidInputException(
-                $"Expected a JSON object with exactly one of {string.Join(", ", Forms)}, got {(keys.Length == 0 ? "none" : string.Join(", ", keys))}."
+                $"Expected a JSON object with exactly one of {string.Join(", ", Forms)}, got {(keys.Count == 0 ? "none" : string.Join(", ", keys))}."
             );
     }
 
-    private void WriteRows(string form, JsonNode? content)
+    private static JsonElement? Find(JsonElement parent, string name) =>
+        parent.ValueKind is JsonValueKind.Object
+        && parent.TryGetProperty(name, out var value)
+        && value.ValueKind is not JsonValueKind.Null
+            ? value
+            : null;
+
+    private static List<string> NamesOf(JsonElement value) =>
+        value.ValueKind is JsonValueKind.Object
+            ? [.. value.EnumerateObject().Select(pair => pair.Name)]
+            : [];
+
+    private static int LengthOf(JsonElement value) =>
+        value.ValueKind is JsonValueKind.Array ? value.GetArrayLength() : 1;
+
+    private void WriteRows(string form, JsonElement content)
     {
-        switch (form, content)
+        switch (form, content.ValueKind)
         {
-            case (Split, JsonObject split) when split["data"] is JsonArray data:
-                WriteSplit(split["columns"], data);
+            case (Split, _) when Find(content, "data") is { ValueKind: JsonValueKind.Array } data:
+                WriteSplit(Find(content, "columns"), data);
                 break;
-            case (not (Split or Records), JsonObject columns):
-                WriteColumns(form, columns);
+            case (not (Split or Records), JsonValueKind.Object):
+                WriteColumns(form, content);
                 break;
-            case (not Split, JsonArray rows):
-                WriteRecords(form, rows);
+            case (not Split, JsonValueKind.Array):
+                WriteRecords(form, content);
                 break;
             default:
                 throw new InvalidInputException(
@@ -108,66 +140,73 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         }
     }
 
-    private void WriteSplit(JsonNode? columns, JsonArray data)
+    private void WriteSplit(JsonElement? columns, JsonElement data)
     {
-        if (columns is null)
+        if (columns is not { } given)
         {
             WriteRecords(Split, data);
             return;
         }
 
-        var names = (columns as JsonArray)?.Select(column => column?.ToString() ?? "").ToList()
-            ?? throw new InvalidInputException($"{Split}.columns: expected an array of names.");
+        if (given.ValueKind is not JsonValueKind.Array)
+            throw new InvalidInputException($"{Split}.columns: expected an array of names.");
+
+        RequireRows(data.GetArrayLength());
+        List<string> names = [.. given.EnumerateArray().Select(column => column.ToString())];
         var byPosition = IsByPosition(names);
-        foreach (var (index, row) in data.Index())
+        foreach (var (index, row) in data.EnumerateArray().Index())
         {
-            if (row is not JsonArray cells || cells.Count != names.Count)
+            if (row.ValueKind is not JsonValueKind.Array || row.GetArrayLength() != names.Count)
                 throw new InvalidInputException(
-                    $"Row {index + 1}: expected {names.Count} values, one for each column, got {(row as JsonArray)?.Count ?? 1}."
+                    $"Row {index + 1}: expected {names.Count} values, one for each column, got {LengthOf(row)}."
                 );
-            WriteRow(names, cells, byPosition);
+            WriteRow(names, row.EnumerateArray(), byPosition);
         }
     }
 
-    private void WriteColumns(string form, JsonObject columns)
+    private void WriteColumns(string form, JsonElement columns)
     {
-        List<string> names = [.. columns.Select(pair => pair.Key)];
-        List<IList<JsonNode?>> values =
-        [
-            .. columns.Select(pair => pair.Value as IList<JsonNode?> ?? [pair.Value]),
-        ];
-        var rows = values.FirstOrDefault()?.Count ?? 0;
-        if (values.FindIndex(column => column.Count != rows) is >= 0 and var odd)
+        var names = NamesOf(columns);
+        List<JsonElement> values = [.. columns.EnumerateObject().Select(pair => pair.Value)];
+        var rows = values.Count == 0 ? 0 : LengthOf(values[0]);
+        if (values.FindIndex(column => LengthOf(column) != rows) is >= 0 and var odd)
             throw new InvalidInputException(
-                $"{form}: all columns must have the same length. Column '{names[0]}' has {rows} values, but column '{names[odd]}' has {values[odd].Count} values."
+                $"{form}: all columns must have the same length. Column '{names[0]}' has {rows} values, but column '{names[odd]}' has {LengthOf(values[odd])} values."
             );
 
+        RequireRows(rows);
         var byPosition = IsByPosition(names);
+
+        // An element's indexer would search an array of arrays from its start.
+        var cells = values.ConvertAll(
+            List<JsonElement> (column) =>
+                column.ValueKind is JsonValueKind.Array ? [.. column.EnumerateArray()] : [column]
+        );
         for (var row = 0; row < rows; row++)
-            WriteRow(names, values.Select(column => column[row]), byPosition);
+            WriteRow(names, cells.Select(column => column[row]), byPosition);
     }
 
-    private void WriteRecords(string form, JsonArray rows)
+    private void WriteRecords(string form, JsonElement rows)
     {
-        List<string> names =
-        [
-            .. (rows.FirstOrDefault() as JsonObject ?? []).Select(pair => pair.Key),
-        ];
+        RequireRows(rows.GetArrayLength());
+        var names = NamesOf(rows.EnumerateArray().FirstOrDefault());
         var byPosition = names.Count > 0 && IsByPosition(names);
-        foreach (var (index, row) in rows.Index())
+        foreach (var (index, row) in rows.EnumerateArray().Index())
         {
-            if (!byPosition && row is JsonObject named)
+            if (!byPosition && row.ValueKind is JsonValueKind.Object)
                 WriteRow(
-                    [.. named.Select(pair => pair.Key)],
-                    named.Select(pair => pair.Value),
+                    NamesOf(row),
+                    row.EnumerateObject().Select(pair => pair.Value),
                     byPosition: false
                 );
             else if (!byPosition)
-                Write(row);
+                row.WriteTo(writer);
             else if (
-                row is JsonObject record
+                row.ValueKind is JsonValueKind.Object
+                && row.EnumerateObject().ToDictionary(pair => pair.Name, pair => pair.Value)
+                    is var record
                 && record.Count == names.Count
-                && names.All(record.ContainsKey)
+                && names.TrueForAll(record.ContainsKey)
             )
                 WriteRow(names, names.Select(name => record[name]), byPosition: true);
             else
@@ -175,6 +214,13 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
                     $"{form}[{index}]: expected the same columns as in the first row."
                 );
         }
+    }
+
+    // Checked before the rows are written, because each repeats the columns' names.
+    private void RequireRows(int rows)
+    {
+        if (rows > maxInstances)
+            throw InstanceReader.WrongCount(rows, maxInstances, InstanceNames.Default);
     }
 
     /// <summary>Decides whether the columns fill a single input in order, because either they or the model have no names.</summary>
@@ -196,17 +242,17 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         return !hasNames;
     }
 
-    private void WriteRow(List<string> names, IEnumerable<JsonNode?> cells, bool byPosition)
+    private void WriteRow(List<string> names, IEnumerable<JsonElement> cells, bool byPosition)
     {
         if (byPosition && names.Count == 1)
         {
-            Write(cells.First());
+            cells.First().WriteTo(writer);
         }
         else if (byPosition)
         {
             writer.WriteStartArray();
             foreach (var cell in cells)
-                Write(cell);
+                cell.WriteTo(writer);
             writer.WriteEndArray();
         }
         else
@@ -222,7 +268,7 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
                 }
 
                 writer.WritePropertyName(name);
-                Write(cell);
+                cell.WriteTo(writer);
             }
             writer.WriteEndObject();
         }
@@ -256,14 +302,6 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         var resolved = place >= 0 ? place : _columns.FindConverted(name);
         _places[name] = resolved;
         return resolved;
-    }
-
-    private void Write(JsonNode? value)
-    {
-        if (value is null)
-            writer.WriteNullValue();
-        else
-            value.WriteTo(writer);
     }
 
     [GeneratedRegex(

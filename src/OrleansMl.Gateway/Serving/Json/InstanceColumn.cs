@@ -74,11 +74,18 @@ internal sealed class InstanceColumn
                 )
             )
             {
-                if (
-                    cursor.Reader.TokenType
-                    is not (JsonTokenType.StartArray or JsonTokenType.EndArray)
-                )
+                if (cursor.Reader.TokenType is JsonTokenType.StartArray or JsonTokenType.EndArray)
+                    continue;
+
+                if (_written - before < _expected)
+                {
                     AppendValue(ref cursor.Reader, index, rows);
+                    continue;
+                }
+
+                // Surplus values are only counted for the error, so that they take no memory.
+                cursor.Reader.Skip();
+                _written++;
             }
         }
         if (_written - before != _expected)

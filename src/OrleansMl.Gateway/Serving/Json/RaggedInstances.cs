@@ -5,6 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Serving.Json;
 
@@ -16,6 +17,7 @@ internal sealed record RaggedInstances(int[] Rows, byte[] Body)
     private const string Predictions = "predictions";
 
     /// <summary>Groups a request's instances by shape. Returns null unless the model has a variable dimension and the shapes differ.</summary>
+    /// <exception cref="RequestException">A list is too long.</exception>
     public static List<RaggedInstances>? Split(
         ReadOnlyMemory<byte> body,
         ModelSignature signature,
@@ -25,6 +27,7 @@ internal sealed record RaggedInstances(int[] Rows, byte[] Body)
         if (!signature.Inputs.Any(input => input.Shape.Skip(1).Any(length => length < 0)))
             return null;
 
+        ListLimits.Check(body.Span, BodyContent.Rows, maxInstances);
         using var document = Core.Datasets.JsonColumns.Parse(body);
         var root = document.RootElement;
         if (

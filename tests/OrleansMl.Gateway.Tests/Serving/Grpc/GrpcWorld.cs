@@ -66,7 +66,8 @@ internal sealed class GrpcWorld : IAsyncDisposable
         string name,
         string datatype,
         Func<InferenceRequest, InferenceResponse, InferenceResponse>? change = null,
-        int versions = 1
+        int versions = 1,
+        long[]? shape = null
     )
     {
         var signature = new ModelSignature
@@ -77,7 +78,7 @@ internal sealed class GrpcWorld : IAsyncDisposable
                 {
                     Name = "x",
                     Datatype = datatype,
-                    Shape = [-1],
+                    Shape = shape ?? [-1],
                 },
             ],
             Outputs =
@@ -86,7 +87,7 @@ internal sealed class GrpcWorld : IAsyncDisposable
                 {
                     Name = "y",
                     Datatype = datatype,
-                    Shape = [-1],
+                    Shape = shape ?? [-1],
                 },
             ],
             ClassLabels = ["a", "b", "c"],
