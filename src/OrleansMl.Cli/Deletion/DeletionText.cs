@@ -34,8 +34,11 @@ internal static class DeletionText
         string? summary = null
     )
     {
+        var purged = result.Purged.ToHashSet();
         foreach (var resource in result.Resources)
-            session.Line($"{verb} {resource.Kind} {resource.Name}");
+            session.Line(
+                $"{(purged.Contains(resource) ? result.IsDryRun ? "would purge" : "purged" : verb)} {resource.Kind} {resource.Name}"
+            );
         if (result.Count > result.Resources.Count)
             session.Line($"{verb} {TextFormat.Count(result.Count - result.Resources.Count)} more");
 
@@ -47,5 +50,10 @@ internal static class DeletionText
             session.Line(summary);
         foreach (var note in result.Notes)
             session.Line($"note: {note}");
+
+        if (result is { IsDryRun: true, Purged.Count: > 0 })
+            session.Line("a purge is permanent");
+        if (result is { Confirmation: { } confirmation, Count: > 0 })
+            session.Line($"to delete only this, replace --dry-run with --confirm {confirmation}");
     }
 }

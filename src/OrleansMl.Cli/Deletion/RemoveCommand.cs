@@ -38,6 +38,13 @@ internal static class RemoveCommand
         return session => new(session.Get(kind), session.Get(name));
     }
 
+    /// <summary>Adds the option that ties a deletion to its dry run.</summary>
+    public static Option<string?> Confirmation(this Command command) =>
+        command.Option<string?>(
+            "--confirm CODE",
+            "Fail unless this deletes exactly what the dry run that printed the code showed."
+        );
+
     /// <summary>Adds the options of a deletion to a command, and makes it delete.</summary>
     /// <param name="kind">The kind of resource.</param>
     /// <param name="name">The argument that names the resource.</param>
@@ -55,6 +62,7 @@ internal static class RemoveCommand
             "--purge",
             "Delete it permanently and free its storage now, instead of moving it to the trash."
         );
+        var confirm = command.Confirmation();
         return command.Runs(async session =>
         {
             var options = new DeleteOptions
@@ -62,6 +70,7 @@ internal static class RemoveCommand
                 DryRun = session.Get(dryRun),
                 Force = session.Get(force),
                 Purge = session.Get(purge),
+                Confirmation = session.Get(confirm),
             };
             var result = await session.Client.Deletion.DeleteAsync(
                 new ResourceRef(kind, session.Get(name)),

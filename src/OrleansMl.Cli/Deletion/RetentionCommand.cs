@@ -103,10 +103,16 @@ internal static class RetentionCommand
             "Apply the retention policies now. The cluster also does this periodically."
         );
         var dryRun = command.Option<bool>("--dry-run", "Only show what would be deleted.");
+        var confirm = command.Confirmation();
         command.Examples("oml retention apply --dry-run");
         return command.Shows(
             session =>
-                session.Client.Deletion.ApplyRetentionAsync(session.Get(dryRun), session.Stopping),
+                session.Get(confirm) is { } code && !session.Get(dryRun)
+                    ? session.Client.Deletion.ApplyRetentionAsync(code, session.Stopping)
+                    : session.Client.Deletion.ApplyRetentionAsync(
+                        session.Get(dryRun),
+                        session.Stopping
+                    ),
             (session, result) =>
                 DeletionText.Print(
                     session,

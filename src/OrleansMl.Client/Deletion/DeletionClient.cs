@@ -23,7 +23,8 @@ public sealed class DeletionClient : IDeletionClient
             Path("resources", resource)
                 .With("dryRun", options?.DryRun)
                 .With("force", options?.Force)
-                .With("purge", options?.Purge),
+                .With("purge", options?.Purge)
+                .With("confirm", options?.Confirmation),
             cancellationToken
         );
 
@@ -32,7 +33,7 @@ public sealed class DeletionClient : IDeletionClient
         CancellationToken cancellationToken = default
     ) => _transport.At("api/v1/trash").GetAsync<IReadOnlyList<TrashEntry>>(cancellationToken);
 
-    /// <summary>Restores a resource from the trash, with everything that was deleted with it.</summary>
+    /// <summary>Restores a resource from the trash, with everything that was deleted with it. Pins what a retention policy would delete again.</summary>
     public Task<DeletionResult> RestoreAsync(
         ResourceRef resource,
         CancellationToken cancellationToken = default
@@ -43,6 +44,29 @@ public sealed class DeletionClient : IDeletionClient
         ResourceRef resource,
         CancellationToken cancellationToken = default
     ) => SendAsync(HttpMethod.Delete, Path("trash", resource), cancellationToken);
+
+    /// <summary>Lists what purging a resource from the trash would delete.</summary>
+    public Task<DeletionResult> PreviewPurgeAsync(
+        ResourceRef resource,
+        CancellationToken cancellationToken = default
+    ) =>
+        SendAsync(
+            HttpMethod.Delete,
+            Path("trash", resource).With("dryRun", true),
+            cancellationToken
+        );
+
+    /// <summary>Purges a resource from the trash. Fails with a conflict unless <paramref name="confirmation"/> is that of the current preview.</summary>
+    public Task<DeletionResult> PurgeAsync(
+        ResourceRef resource,
+        string confirmation,
+        CancellationToken cancellationToken = default
+    ) =>
+        SendAsync(
+            HttpMethod.Delete,
+            Path("trash", resource).With("confirm", confirmation),
+            cancellationToken
+        );
 
     /// <summary>Lists the retention policies and pins.</summary>
     public Task<IReadOnlyList<RetentionSetting>> ListRetentionAsync(
@@ -75,6 +99,17 @@ public sealed class DeletionClient : IDeletionClient
         SendAsync(
             HttpMethod.Post,
             _transport.At("api/v1/retention/apply").With("dryRun", dryRun),
+            cancellationToken
+        );
+
+    /// <summary>Applies the retention policies now. Fails with a conflict unless <paramref name="confirmation"/> is that of a current dry run.</summary>
+    public Task<DeletionResult> ApplyRetentionAsync(
+        string confirmation,
+        CancellationToken cancellationToken = default
+    ) =>
+        SendAsync(
+            HttpMethod.Post,
+            _transport.At("api/v1/retention/apply").With("confirm", confirmation),
             cancellationToken
         );
 

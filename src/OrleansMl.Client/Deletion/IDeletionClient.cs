@@ -21,9 +21,22 @@ public interface IDeletionClient
         CancellationToken cancellationToken = default
     );
 
-    /// <inheritdoc cref="DeletionClient.PurgeAsync"/>
+    /// <inheritdoc cref="DeletionClient.PurgeAsync(ResourceRef, CancellationToken)"/>
     Task<DeletionResult> PurgeAsync(
         ResourceRef resource,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DeletionClient.PreviewPurgeAsync"/>
+    Task<DeletionResult> PreviewPurgeAsync(
+        ResourceRef resource,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DeletionClient.PurgeAsync(ResourceRef, string, CancellationToken)"/>
+    Task<DeletionResult> PurgeAsync(
+        ResourceRef resource,
+        string confirmation,
         CancellationToken cancellationToken = default
     );
 
@@ -42,9 +55,15 @@ public interface IDeletionClient
     /// <inheritdoc cref="DeletionClient.RemoveRetentionAsync"/>
     Task RemoveRetentionAsync(ResourceRef scope, CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="DeletionClient.ApplyRetentionAsync"/>
+    /// <inheritdoc cref="DeletionClient.ApplyRetentionAsync(bool, CancellationToken)"/>
     Task<DeletionResult> ApplyRetentionAsync(
         bool dryRun = false,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="DeletionClient.ApplyRetentionAsync(string, CancellationToken)"/>
+    Task<DeletionResult> ApplyRetentionAsync(
+        string confirmation,
         CancellationToken cancellationToken = default
     );
 

@@ -25,10 +25,13 @@ internal static class TrashPages
         MapChange(one, "restore", (kind, name, _, context) =>
             DeletionEndpoints.RestoreAsync(kind, name, context)
         );
-        MapChange(one, "purge", (kind, name, _, context) =>
-            DeletionEndpoints.PurgeAsync(kind, name, context)
-        );
+        one.MapGet("/purge", ConfirmPurgeAsync);
+        MapChange(one, "purge", PurgeAsync);
     }
+
+    /// <summary>Returns the confirmation of the preview that a form showed. Without one, the form deletes nothing.</summary>
+    public static string ConfirmationIn(IFormCollection form, string field = "confirm") =>
+        form[field].ToString() is { Length: > 0 } confirmation ? confirmation : "none";
 
     private static async Task ListAsync(HttpContext context) =>
         await Page.WriteAsync<TrashList>(
@@ -40,8 +43,36 @@ internal static class TrashPages
     {
         var resource = await DeletionAccess.RequireAsync(context, kind, name);
         var plan = await DeletionEndpoints.ExecuteAsync(context, resource, new() { DryRun = true });
-        await WriteAsync(context, $"Delete {resource}?", plan);
+        var purge = await DeletionEndpoints.ExecuteAsync(
+            context,
+            resource,
+            new() { DryRun = true, Purge = true }
+        );
+        await WriteAsync(context, $"Delete {resource}?", plan, purge);
     }
+
+    private static async Task ConfirmPurgeAsync(string kind, string name, HttpContext context)
+    {
+        var resource = await DeletionAccess.RequireAsync(context, kind, name);
+        var plan = await DeletionEndpoints
+            .Service(context)
+            .PreviewPurgeAsync(resource, context.RequestAborted);
+        await WriteAsync(context, $"Purge {resource}?", plan);
+    }
+
+    private static async Task<DeletionResult> PurgeAsync(
+        string kind,
+        string name,
+        IFormCollection form,
+        HttpContext context
+    ) =>
+        await DeletionEndpoints
+            .Service(context)
+            .PurgeAsync(
+                await DeletionAccess.RequireAsync(context, kind, name),
+                ConfirmationIn(form),
+                context.RequestAborted
+            );
 
     private static async Task<DeletionResult> DeleteAsync(
         string kind,
@@ -52,7 +83,15 @@ internal static class TrashPages
         await DeletionEndpoints.ExecuteAsync(
             context,
             await DeletionAccess.RequireAsync(context, kind, name),
-            new() { Force = form["force"] == "true", Purge = form["purge"] == "true" }
+            new()
+            {
+                Force = form["force"] == "true",
+                Purge = form["purge"] == "true",
+                Confirmation = ConfirmationIn(
+                    form,
+                    form["purge"] == "true" ? "confirm-purge" : "confirm"
+                ),
+            }
         );
 
     // The result is shown instead of a redirect, because its notes can need attention.
@@ -74,9 +113,19 @@ internal static class TrashPages
             })
             .Audited($"resource.{verb}", "resource", "name");
 
-    private static Task WriteAsync(HttpContext context, string title, DeletionResult result) =>
+    private static Task WriteAsync(
+        HttpContext context,
+        string title,
+        DeletionResult result,
+        DeletionResult? ifPurged = null
+    ) =>
         Page.WriteAsync<DeletionView>(
             context,
-            new() { [nameof(DeletionView.Title)] = title, [nameof(DeletionView.Result)] = result }
+            new()
+            {
+                [nameof(DeletionView.Title)] = title,
+                [nameof(DeletionView.Result)] = result,
+                [nameof(DeletionView.IfPurged)] = ifPurged,
+            }
         );
 }

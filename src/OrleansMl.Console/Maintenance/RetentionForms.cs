@@ -4,6 +4,7 @@ using OrleansMl.Console.ActionForms;
 using OrleansMl.Console.Deletion;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Services.Deletion;
@@ -108,17 +109,21 @@ internal static class RetentionForms
             .Option("--keep-last", policy?.KeepLast)
             .Option("--keep-days", policy?.KeepDays)
             .Flag("--purge", policy?.Purge == true);
-        return new(command, SaveAsync) { Review = PreviewAsync };
+        return new(command, SaveAsync) { Review = async () => Show(await PreviewAsync()) };
 
-        async Task<ActionReview> PreviewAsync()
+        async Task<DeletionResult> PreviewAsync()
         {
             await DeletionAccess.RequireScopeAsync(context, scope.Kind, scope.Name);
             var preview = context.RequestServices.GetRequiredService<IRetentionPreview>();
-            return Show(await preview.PreviewAsync(scope, policy, context.RequestAborted));
+            return await preview.PreviewAsync(scope, policy, context.RequestAborted);
         }
 
         async Task SaveAsync()
         {
+            // The next sweep acts on the policy, so setting it is the deletion. The API's route denies and audits other callers.
+            if (DeletionAccess.May(context, Permission.Operate, scope))
+                Confirmations.Require(ConfirmationOf(context), (await PreviewAsync()).Confirmation);
+
             await ApiCalls.SendAsync<RetentionSetting>(
                 context,
                 new(policy is null ? "DELETE" : "PUT", Route, scope.Kind, scope.Name)
@@ -143,8 +148,14 @@ internal static class RetentionForms
     private static Task<DeletionResult> SendApplyAsync(HttpContext context, bool dryRun) =>
         ApiCalls.SendAsync<DeletionResult>(
             context,
-            new("POST", "retention/apply") { Query = [("dryRun", dryRun ? "true" : null)] }
+            new("POST", "retention/apply")
+            {
+                Query = [dryRun ? ("dryRun", "true") : ("confirm", ConfirmationOf(context))],
+            }
         );
+
+    private static string ConfirmationOf(HttpContext context) =>
+        TrashPages.ConfirmationIn(context.Request.Form);
 
     private static ActionReview Show(DeletionResult dryRun) =>
         new(

@@ -19,4 +19,8 @@ public sealed record DatasetEvents
     /// </summary>
     [Id(2)]
     public IReadOnlyList<UnreadableValues>? Unreadable { get; init; }
+
+    /// <summary>When the topic was created, which distinguishes it from a later topic of the same name. Null if that was not recorded.</summary>
+    [Id(3)]
+    public DateTimeOffset? TopicCreatedAt { get; init; }
 }

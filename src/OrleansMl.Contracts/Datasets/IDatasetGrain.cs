@@ -65,7 +65,7 @@ public interface IDatasetGrain : IGrainWithStringKey
     [Alias("Release")]
     Task ReleaseAsync(string holder, CancellationToken cancellationToken);
 
-    /// <summary>Deletes a version, or all versions if the version is null.</summary>
+    /// <summary>Moves a version to the trash, or the whole dataset if the version is null.</summary>
     /// <exception cref="ConflictException">The data is still in use. The error message names the runs and model versions that use it.</exception>
     [ClientAccess(
         Permission.Operate,

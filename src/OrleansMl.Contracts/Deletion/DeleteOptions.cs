@@ -16,4 +16,8 @@ public sealed record DeleteOptions
     /// <summary>Whether to delete the resource permanently, even if it is already in the trash.</summary>
     [Id(2)]
     public bool Purge { get; init; }
+
+    /// <summary>The <see cref="DeletionResult.Confirmation"/> of a dry run. The deletion fails with a conflict if it would differ from that.</summary>
+    [Id(3)]
+    public string? Confirmation { get; init; }
 }

@@ -36,4 +36,12 @@ public sealed record DeletionResult
     /// <summary>Side effects and problems.</summary>
     [Id(7)]
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>Those of <see cref="Resources"/> that are deleted permanently, instead of being moved to the trash.</summary>
+    [Id(8)]
+    public IReadOnlyList<ResourceRef> Purged { get; init; } = [];
+
+    /// <summary>Identifies what a dry run has shown; null otherwise. Pass it to the deletion, which then deletes nothing else.</summary>
+    [Id(9)]
+    public string? Confirmation { get; init; }
 }

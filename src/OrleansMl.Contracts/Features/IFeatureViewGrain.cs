@@ -47,7 +47,7 @@ public interface IFeatureViewGrain : IGrainWithStringKey
     [GrainResource(AccessTarget.Checked)]
     Task<FeatureResponse> ReadAsync(FeatureRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the view; does nothing if it does not exist.</summary>
+    /// <summary>Moves the view to the trash; does nothing if it does not exist.</summary>
     /// <exception cref="ConflictException">A served model or another view depends on the view.</exception>
     [Alias("Delete")]
     [ClientAccess(

@@ -68,7 +68,7 @@ public interface IFlowGrain : IGrainWithStringKey
     [Alias("Backfill")]
     Task<string> BackfillAsync(FlowBackfill backfill, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the flow without stopping its active runs. Does nothing if the flow does not exist.</summary>
+    /// <summary>Moves the flow to the trash without stopping its active runs. Does nothing if the flow does not exist.</summary>
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);
 

@@ -32,7 +32,7 @@ public interface ILabelingGrain : IGrainWithStringKey
     [ClientAccess(Permission.Read, ClientScope.None)]
     Task<LabelingSnapshot?> GetAsync(int? version, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the labeling with its manual labels and cached votes. Labeled datasets are kept.</summary>
+    /// <summary>Moves the labeling and its manual labels to the trash. Labeled datasets are kept.</summary>
     [Alias("Delete")]
     [ClientAccess(
         Permission.Operate,

@@ -39,10 +39,9 @@ public interface IModelGrain : IGrainWithStringKey
     Task<int> GetNextVersionAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Deletes a model version and the aliases that point to it. Pass null as the version to delete all versions. Repeating the call has no
-    /// effect.
+    /// Moves a model version to the trash, or the whole model if the version is null. Repeating the call has no effect.
     /// </summary>
-    /// <exception cref="ConflictException">The call would delete the version with the alias <c>champion</c>, which is not allowed while the model requires approval.</exception>
+    /// <exception cref="ConflictException">A version is in use, for example because it has an alias.</exception>
     [Alias("Delete")]
     Task DeleteAsync(int? version, string by, CancellationToken cancellationToken);
 

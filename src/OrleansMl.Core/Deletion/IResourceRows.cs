@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Deletion;
 /// </summary>
 public interface IResourceRows
 {
-    /// <summary>Hides the rows of a model, model version, topic or tracked run. The name of a model or topic becomes free.</summary>
+    /// <summary>Hides the rows of a model, model version, topic or tracked run.</summary>
     Task TrashAsync(ResourceRef resource, CancellationToken cancellationToken);
 
     /// <summary>Makes the hidden rows visible again.</summary>

@@ -20,10 +20,6 @@ public interface IEventLog : IEventPublisher
     /// <summary>Lists all topics, ordered by name.</summary>
     Task<IReadOnlyList<TopicSnapshot>> ListTopicsAsync(CancellationToken cancellationToken);
 
-    /// <summary>Deletes a topic and its events; nothing happens when there is none.</summary>
-    /// <exception cref="Contracts.ConflictException">The topic has groups or is a subscription's output.</exception>
-    Task DeleteTopicAsync(string topic, CancellationToken cancellationToken);
-
     /// <summary>Reads events from a position, in order within each partition. Skips positions that are no longer retained.</summary>
     /// <param name="from">The next position of each partition.</param>
     /// <returns>The events and the position to continue from.</returns>

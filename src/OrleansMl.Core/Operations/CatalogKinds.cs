@@ -60,6 +60,9 @@ public static class CatalogKinds
     /// <summary>Pinned resources, by <c>KIND/NAME</c>.</summary>
     public const string Pin = "pin";
 
+    /// <summary>Model versions that applications call by number, by <c>NAME@VERSION</c>; the time is that of a recent call.</summary>
+    public const string CalledVersion = "called-version";
+
     /// <summary>The database's heartbeat and its latest rollback.</summary>
     public const string Database = "database";
 }

@@ -19,6 +19,8 @@ namespace OrleansMl.Gateway.Deletion;
 internal static class DeletionEndpoints
 {
     public const string DryRunHelp = "true only reports what would be deleted.";
+    public const string ConfirmHelp =
+        "The confirmation of a dry run. If something else would be deleted now, the request gets 409.";
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -39,7 +41,8 @@ internal static class DeletionEndpoints
                 "true deletes the resource even if it is in use or pinned.",
                 JsonSchemaType.Boolean
             )
-            .TakesQuery("purge", "true deletes the resource permanently.", JsonSchemaType.Boolean);
+            .TakesQuery("purge", "true deletes the resource permanently.", JsonSchemaType.Boolean)
+            .TakesQuery("confirm", ConfirmHelp, JsonSchemaType.String);
         api.MapGet("/trash", (Delegate)ListAsync)
             .Needs(OperationAccess.ReadTrash)
             .FiltersByProject()
@@ -50,10 +53,12 @@ internal static class DeletionEndpoints
             .WithSummary("Restore a resource from the trash")
             .WithName("restoreResource")
             .TakesNoBody();
-        api.MapDelete("/trash/{kind}/{name}", PurgeAsync)
+        api.MapDelete("/trash/{kind}/{name}", PurgeFromTrashAsync)
             .Audited("resource.purge", "resource", "name")
             .WithSummary("Permanently delete a resource that is in the trash")
-            .WithName("purgeResource");
+            .WithName("purgeResource")
+            .TakesQuery("dryRun", DryRunHelp, JsonSchemaType.Boolean)
+            .TakesQuery("confirm", ConfirmHelp, JsonSchemaType.String);
         RetentionEndpoints.Map(api);
     }
 
@@ -96,8 +101,7 @@ internal static class DeletionEndpoints
 
         try
         {
-            var projects = context.RequestServices.GetRequiredService<IProjects>();
-            await ExecuteAsync(context, resource, ReleasedDeletions.OptionsFor(resource, projects));
+            await ExecuteAsync(context, resource, new());
         }
         catch (NotFoundException)
         {
@@ -108,25 +112,35 @@ internal static class DeletionEndpoints
     /// <summary>Rejects the options that the delete route of one kind would ignore.</summary>
     public static void RejectOptions(HttpContext context, ResourceRef resource)
     {
-        if (Array.Find(["dryRun", "force", "purge"], context.Request.Query.ContainsKey) is { } key)
+        if (
+            Array.Find(
+                ["dryRun", "force", "purge", "confirm"],
+                context.Request.Query.ContainsKey
+            ) is
+            { } key
+        )
             throw RequestException.Invalid(
                 $"{key}: this route has no such option. Use DELETE /api/v1/resources/{resource.Key()}."
             );
     }
 
     /// <summary>Rejects other query parameters and missing values, so that a misspelled dry run deletes nothing.</summary>
-    public static void RequireOnlyFlags(HttpContext context, params string[] flags)
+    public static void RequireOnly(HttpContext context, params string[] keys)
     {
         foreach (var (key, value) in context.Request.Query)
         {
-            if (!flags.Contains(key, StringComparer.OrdinalIgnoreCase))
+            if (!keys.Contains(key, StringComparer.OrdinalIgnoreCase))
                 throw RequestException.Invalid(
-                    $"Unknown query parameter '{key}': expected {string.Join(", ", flags.DefaultIfEmpty("none"))}."
+                    $"Unknown query parameter '{key}': expected {string.Join(", ", keys.DefaultIfEmpty("none"))}."
                 );
 
-            QueryReading.Flag(key, value.ToString());
+            if (!key.Equals("confirm", StringComparison.OrdinalIgnoreCase))
+                QueryReading.Flag(key, value.ToString());
         }
     }
+
+    /// <summary>Returns the request's confirmation; null if it has none. An empty one matches no dry run.</summary>
+    public static string? ConfirmationOf(HttpContext context) => context.Request.Query["confirm"];
 
     public static async Task<IReadOnlyList<TrashEntry>> ListAsync(HttpContext context) =>
         [
@@ -153,15 +167,20 @@ internal static class DeletionEndpoints
         return result;
     }
 
-    public static async Task<DeletionResult> PurgeAsync(
+    private static async Task<DeletionResult> PurgeFromTrashAsync(
         string kind,
         string name,
         HttpContext context
     )
     {
         var resource = await DeletionAccess.RequireAsync(context, kind, name);
-        RequireOnlyFlags(context);
-        return await Service(context).PurgeAsync(resource, context.RequestAborted);
+        RequireOnly(context, "dryRun", "confirm");
+        if (!QueryReading.Flag(context.Request, "dryRun"))
+            return await Service(context)
+                .PurgeAsync(resource, ConfirmationOf(context), context.RequestAborted);
+
+        AuditTrail.AddDetail(context, "dry run, nothing was deleted");
+        return await Service(context).PreviewPurgeAsync(resource, context.RequestAborted);
     }
 
     private static async Task<DeletionResult> DeleteAsync(
@@ -171,7 +190,7 @@ internal static class DeletionEndpoints
     )
     {
         var resource = await DeletionAccess.RequireAsync(context, kind, name);
-        RequireOnlyFlags(context, "dryRun", "force", "purge");
+        RequireOnly(context, "dryRun", "force", "purge", "confirm");
         return await ExecuteAsync(
             context,
             resource,
@@ -180,6 +199,7 @@ internal static class DeletionEndpoints
                 DryRun = QueryReading.Flag(context.Request, "dryRun"),
                 Force = QueryReading.Flag(context.Request, "force"),
                 Purge = QueryReading.Flag(context.Request, "purge"),
+                Confirmation = ConfirmationOf(context),
             }
         );
     }

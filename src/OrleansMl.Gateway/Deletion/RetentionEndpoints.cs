@@ -44,6 +44,7 @@ internal static class RetentionEndpoints
             )
             .WithName("applyRetention")
             .TakesQuery("dryRun", DeletionEndpoints.DryRunHelp, JsonSchemaType.Boolean)
+            .TakesQuery("confirm", DeletionEndpoints.ConfirmHelp, JsonSchemaType.String)
             .TakesNoBody();
         api.MapPut("/pins/{kind}/{name}", PinAsync)
             .Audited("resource.pin", "resource", "name")
@@ -73,7 +74,7 @@ internal static class RetentionEndpoints
     )
     {
         var scope = await DeletionAccess.RequireScopeAsync(context, kind, name);
-        DeletionEndpoints.RequireOnlyFlags(context);
+        DeletionEndpoints.RequireOnly(context);
         var policy = await RequestBodies.ReadJsonAsync<RetentionPolicy>(context);
         if (kind == DeletionKinds.Project && !projects.Exists(name))
             throw ProjectChanges.NotFound(name);
@@ -95,7 +96,7 @@ internal static class RetentionEndpoints
 
     private static async Task<DeletionResult> ApplyAsync(IProjects projects, HttpContext context)
     {
-        DeletionEndpoints.RequireOnlyFlags(context, "dryRun");
+        DeletionEndpoints.RequireOnly(context, "dryRun", "confirm");
         var operated = projects.Names.Where(project =>
             Caller.Of(context).Grant.Has(Permission.Operate, project)
         );
@@ -104,6 +105,7 @@ internal static class RetentionEndpoints
             .ApplyRetentionAsync(
                 [.. operated],
                 QueryReading.Flag(context.Request, "dryRun"),
+                DeletionEndpoints.ConfirmationOf(context),
                 context.RequestAborted
             );
         AuditTrail.AddDetail(context, result.IsDryRun ? "dry run" : $"deleted: {result.Count}");

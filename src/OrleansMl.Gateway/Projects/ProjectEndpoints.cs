@@ -52,7 +52,7 @@ internal static class ProjectEndpoints
         projects
             .MapDelete("/{project}", DeleteAsync)
             .Audited("project.delete", "project", "project")
-            .WithSummary("Delete a project that has no resources and no keys, and purge its trash")
+            .WithSummary("Delete a project that has no resources, no keys and an empty trash")
             .TakesCommandId();
 
         var shares = routes

@@ -34,6 +34,9 @@ internal sealed class InferenceService(
     /// <summary>Marks a cached response.</summary>
     public const string CacheHeader = "X-Cache";
 
+    /// <summary>Marks a version number that a client library looked up for its user, who follows an alias.</summary>
+    private const string ResolvedHeader = "X-Version-Resolved";
+
     private const int MaxKeyLength = 200;
     private const int InitialBufferSize = 4096;
 
@@ -334,7 +337,12 @@ internal sealed class InferenceService(
                     reference,
                     Key(context) ?? defaultKey,
                     Caller.Name(context)
-                ),
+                )
+                {
+                    NamesVersion =
+                        reference is [>= '0' and <= '9', ..]
+                        && !context.Request.Headers.ContainsKey(ResolvedHeader),
+                },
                 context.RequestAborted
             )
             : throw RequestException.Invalid($"'{model}' is not a model name.");

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Lineage;
 
@@ -9,6 +10,22 @@ namespace OrleansMl.Grains.Datasets;
 
 internal sealed partial class DatasetGrain : ITrashableGrain
 {
+    public async Task DeleteAsync(int? version, CancellationToken cancellationToken)
+    {
+        await CompletePendingAsync(cancellationToken);
+
+        // Deleting an already deleted version succeeds, so that retries are idempotent.
+        if (_state.Current.LastVersion == 0 || version < 1 || version > _state.Current.LastVersion)
+            throw version is { } number ? VersionNotFound(number) : DatasetNotFound();
+
+        if (RequestContext.Get(DatasetVersionPruner.PruningHeader) is not null)
+            await PruneAsync(version, cancellationToken);
+        else
+            await ServiceProvider.MoveToTrashAsync(
+                new(DeletionKinds.Dataset, version is null ? Name : $"{Name}@{version}")
+            );
+    }
+
     public async Task TrashAsync(
         int? version,
         bool force,
@@ -85,13 +102,20 @@ internal sealed partial class DatasetGrain : ITrashableGrain
         }
         else if (version is null && state is { Versions: [], Trashed: [] })
         {
-            // The version counter, the privacy budget, the protected columns and the expectations must outlive the data.
-            await _state.CommitAsync(state with { Commands = [], Trashed = null });
+            // The version counter, the privacy budget and the protected columns must outlive the data.
+            await _state.CommitAsync(
+                state with
+                {
+                    Commands = [],
+                    Trashed = null,
+                    Expectations = null,
+                }
+            );
         }
     }
 
-    // Request logs and topic tables prune their own versions without the trash.
-    private async Task RequireUnpinnedAsync(int? version, CancellationToken cancellationToken)
+    // Request logs, topic tables and continuous training prune their own versions, which later ones have superseded.
+    private async Task PruneAsync(int? version, CancellationToken cancellationToken)
     {
         if (
             version is not null
@@ -103,5 +127,11 @@ internal sealed partial class DatasetGrain : ITrashableGrain
             throw new ConflictException(
                 $"Dataset version {Name}@{version} is pinned; nothing was deleted."
             );
+
+        if (Holds.DeleteUnheld(_state.Current, version) is { } next)
+            await _state.CommitAsync(next);
+
+        await CompleteDeletionsAsync(cancellationToken);
+        await _catalog.PublishAsync(BuildCatalogChange);
     }
 }

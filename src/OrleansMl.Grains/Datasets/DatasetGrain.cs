@@ -179,22 +179,6 @@ internal sealed partial class DatasetGrain(
             );
     }
 
-    public async Task DeleteAsync(int? version, CancellationToken cancellationToken)
-    {
-        await CompletePendingAsync(cancellationToken);
-        var state = _state.Current;
-        // Deleting an already deleted version succeeds, so that retries are idempotent.
-        if (state.LastVersion == 0 || version < 1 || version > state.LastVersion)
-            throw version is { } number ? VersionNotFound(number) : DatasetNotFound();
-
-        await RequireUnpinnedAsync(version, cancellationToken);
-        if (Holds.DeleteUnheld(state, version) is { } next)
-            await _state.CommitAsync(next);
-
-        await CompleteDeletionsAsync(cancellationToken);
-        await _catalog.PublishAsync(BuildCatalogChange);
-    }
-
     private async Task<DatasetManifest> BuildManifestAsync(
         DatasetCommit commit,
         CancellationToken cancellationToken

@@ -50,15 +50,25 @@ internal sealed class DeletionGrain(
 
     public async Task<DeletionResult> PurgeAsync(
         ResourceRef resource,
+        string? confirmation,
         CancellationToken cancellationToken
     )
     {
         ResourceRefs.Parse(resource.Kind, resource.Name);
         return await turns.RunAsync(
-            token => commands.PurgeAsync(resource, token),
+            token => commands.PurgeAsync(resource, confirmation, token),
             cancellationToken
         );
     }
+
+    public Task<DeletionResult> PreviewPurgeAsync(
+        ResourceRef resource,
+        CancellationToken cancellationToken
+    ) =>
+        commands.PreviewPurgeAsync(
+            ResourceRefs.Parse(resource.Kind, resource.Name),
+            cancellationToken
+        );
 
     public async Task PinAsync(ResourceRef resource, string by, CancellationToken cancellationToken)
     {
@@ -89,12 +99,13 @@ internal sealed class DeletionGrain(
     public Task<DeletionResult> ApplyRetentionAsync(
         string[] projects,
         bool dryRun,
+        string? confirmation,
         CancellationToken cancellationToken
     ) =>
         sweep.ApplyRetentionAsync(
             projects.ToHashSet().Contains,
             dryRun,
-            DateTimeOffset.MaxValue,
+            confirmation,
             lifetime.ApplicationStopping
         );
 

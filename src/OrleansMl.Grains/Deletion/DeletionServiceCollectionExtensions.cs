@@ -8,20 +8,20 @@ using OrleansMl.Services.Deletion.Rules;
 using OrleansMl.Services.Effects;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Publishing;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Grains.Deletion;
 
 /// <summary>Registers deletion on a silo.</summary>
 public static class DeletionServiceCollectionExtensions
 {
-    /// <summary>Adds <see cref="IDeletions"/>, its rules and its periodic sweep. Call it after adding the silo and its call guard.</summary>
+    /// <summary>Adds <see cref="IDeletions"/>, its rules and its periodic sweep.</summary>
     public static IServiceCollection AddOrleansMlDeletion(this IServiceCollection services)
     {
         services.AddCheckedOptions<DeletionOptions>(DeletionOptions.Section);
         services.AddSingleton(provider =>
             provider.GetRequiredService<IGrainFactory>().GetGrain<IDeletions>(DeletionGrain.Key)
         );
-        services.AddSingleton<IIncomingGrainCallFilter, ClientDeletionFilter>();
         services.AddHostedService<DeletionSweeper>();
 
         services.AddSingleton<DeletionLock>();
@@ -32,6 +32,7 @@ public static class DeletionServiceCollectionExtensions
         );
         services.AddSingleton<DeletionPlanner>();
         services.AddSingleton<RetentionPlanner>();
+        services.AddSingleton<ExpiryPlanner>();
         services.AddSingleton<RetentionSettings>();
         services.AddSingleton<ResourceUsers>();
         services.AddSingleton<FlowUsages>();
@@ -40,6 +41,10 @@ public static class DeletionServiceCollectionExtensions
         services.AddSingleton<LineageStubs>();
         services.AddSingleton<ModelCleanup>();
         services.AddSingleton<HeldVersions>();
+        services.AddSingleton<CalledVersions>();
+        services.AddSingleton<ModelBelongings>();
+        services.AddSingleton<RetentionPins>();
+        services.AddSingleton<PurgedShares>();
 
         // The dependents that block a deletion are also the ones that a change affects.
         services.AddSingleton<IChangeEffects, ChangeEffects>();

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Lineage;
@@ -9,6 +10,9 @@ namespace OrleansMl.Grains.Features;
 internal sealed partial class FeatureViewGrain : ITrashableGrain
 {
     private LineageStubs Stubs => ServiceProvider.GetRequiredService<LineageStubs>();
+
+    public Task DeleteAsync(CancellationToken cancellationToken) =>
+        ServiceProvider.MoveToTrashAsync(new(DeletionKinds.FeatureView, Name));
 
     public async Task TrashAsync(
         int? version,

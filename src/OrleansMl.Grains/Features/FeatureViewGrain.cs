@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Lineage;
-using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
@@ -33,7 +34,6 @@ internal sealed partial class FeatureViewGrain(
 ) : Grain, IFeatureViewGrain, IMovableGrain
 {
     private const int MaxVersions = 50;
-    private const int MaxListedDependents = 5;
     private readonly DurableState<FeatureViewState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
 
@@ -70,6 +70,9 @@ internal sealed partial class FeatureViewGrain(
         await scope.RequireAsync(ChangeNotes.Grant, view.GetUses(), cancellationToken);
 
         var state = _state.Current;
+        if (state.Trashed is not null)
+            throw TrashErrors.NameIsTaken(DeletionKinds.FeatureView, Name);
+
         var newest = state.Versions is [.., var last] ? last : null;
         var resolved = await views.ResolveAsync(Name, view, cancellationToken);
         var isUnchanged = newest is not null && resolved.Continues(Describe(newest));
@@ -151,66 +154,6 @@ internal sealed partial class FeatureViewGrain(
         FeatureRequest request,
         CancellationToken cancellationToken
     ) => store.ReadAsync(request, cancellationToken);
-
-    public async Task DeleteAsync(CancellationToken cancellationToken)
-    {
-        if (_state.Current.Versions.Count == 0)
-            return;
-
-        var dependents = await FindDependentsAsync(cancellationToken);
-        if (dependents.Count > 0)
-            throw new ConflictException(
-                $"Feature view '{Name}' cannot be deleted because it is used by {string.Join(", ", dependents.Take(MaxListedDependents))}{(dependents.Count > MaxListedDependents ? $" and {dependents.Count - MaxListedDependents} more" : "")}."
-            );
-
-        await Snapshots.SetDesiredVersionsAsync(Name, []);
-        foreach (var version in _state.Current.Versions)
-            await RemoveLineageAsync(version.Version, cancellationToken);
-        await catalog.RemoveAsync(CatalogKinds.FeatureView, Name, cancellationToken);
-
-        // Keep the last version number, so that a recreated view does not reuse it.
-        await _state.CommitAsync(_state.Current with { Versions = [] });
-    }
-
-    /// <summary>Lists the latest or aliased model versions, and the other views, that depend on this view.</summary>
-    private async Task<IReadOnlyList<string>> FindDependentsAsync(
-        CancellationToken cancellationToken
-    )
-    {
-        List<string> dependents = [];
-        foreach (var version in _state.Current.Versions)
-        {
-            var lineage = await derivations.FollowAsync(
-                LineageNodeIds.OfView($"{Name}@{version.Version}"),
-                forwards: true,
-                cancellationToken
-            );
-            foreach (var derived in lineage.Steps.Select(step => step.Made).Distinct())
-            {
-                if (
-                    derived.StartsWith("model/", StringComparison.Ordinal)
-                    && ModelVersionId.TryParse(derived["model/".Length..], null, out var model)
-                    && await GrainFactory
-                        .GetGrain<IModelGrain>(model.Name)
-                        .GetAsync(cancellationToken)
-                        is { } known
-                    && (
-                        known.Aliases.Values.Contains(model.Version)
-                        || known.LatestVersion == model.Version
-                    )
-                )
-                    dependents.Add($"model {model}");
-            }
-        }
-
-        var snapshot = await Snapshots.GetAsync();
-        dependents.AddRange(
-            snapshot
-                .Views.Where(view => view.Of?.Split('@')[0] == Name && view.Name != Name)
-                .Select(view => $"feature view {view.Id}")
-        );
-        return dependents;
-    }
 
     private async Task RemoveLineageAsync(int version, CancellationToken cancellationToken)
     {

@@ -88,8 +88,6 @@ internal sealed partial class FlowGrain(
         steps.RequireProject(Name, plan);
         await causes.RequireNoCycleAsync(Name, plan, cancellationToken);
 
-        await PurgeAsync(version: null, cancellationToken);
-
         // Subscribe before recording the triggers' current values, so that only later changes start a run.
         await causes.WatchAsync(Name, plan.Document.Triggers, cancellationToken);
         var previousPlan = Exists ? Plan : null;
@@ -249,17 +247,6 @@ internal sealed partial class FlowGrain(
             cancellationToken
         );
         return id;
-    }
-
-    public override async Task DeleteAsync(CancellationToken cancellationToken)
-    {
-        if (Exists)
-            await causes.ForgetAsync(Name, Plan.Document.Triggers, cancellationToken);
-
-        var holdsCode = State.CodeOwner is not null;
-        await base.DeleteAsync(cancellationToken);
-        if (holdsCode)
-            await References.ReleaseAsync(CodeHolder, cancellationToken);
     }
 
     public Task NoticeAsync(CancellationToken cancellationToken) =>

@@ -4,6 +4,9 @@ namespace OrleansMl.Grains.Flows;
 
 internal abstract partial class FlowGrainBase : ITrashableGrain
 {
+    public Task DeleteAsync(CancellationToken cancellationToken) =>
+        ServiceProvider.MoveToTrashAsync(new(_noun, Name));
+
     public virtual async Task TrashAsync(
         int? version,
         bool force,

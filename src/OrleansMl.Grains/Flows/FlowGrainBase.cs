@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Grains.Operations;
@@ -66,17 +67,6 @@ internal abstract partial class FlowGrainBase : Grain, IRemindable
             await _publisher.PublishAsync(Row);
     }
 
-    public virtual async Task DeleteAsync(CancellationToken cancellationToken)
-    {
-        if (!Exists)
-            return;
-
-        await _services.Catalog.RemoveAsync(_catalogKind, Name, cancellationToken);
-        await _state.ClearAsync();
-        // Harmless if this fails: a reminder that finds no state unregisters itself.
-        await SetReminderAsync(null);
-    }
-
     /// <summary>Returns the summary that lists show.</summary>
     protected abstract object Summarize(ScheduleFiring? lastFiring, DateTimeOffset? next);
 
@@ -98,6 +88,8 @@ internal abstract partial class FlowGrainBase : Grain, IRemindable
             throw new InvalidInputException(
                 $"'{Name}' is not a valid {_noun} name: expected at most {maxNameLength} lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
             );
+        if (State.Trashed is not null)
+            throw TrashErrors.NameIsTaken(_noun, Name);
         if (expected is { } revision && revision != State.Revision)
             throw new ConflictException(
                 $"{Title} has revision {State.Revision}, but the request expected revision {revision}. Reload it and try again."
@@ -126,7 +118,6 @@ internal abstract partial class FlowGrainBase : Grain, IRemindable
         {
             CreatedAt = Exists ? State.CreatedAt : Now,
             Cursor = keepsCursor ? State.Cursor : Now,
-            Trashed = null,
         };
 
         // Set a retry reminder first, so that a silo failure cannot leave the grain without one.

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Labeling;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -58,10 +60,12 @@ internal sealed class LabelingGrain(
             LabelingDocument.Parse(document).GetUses(Name),
             cancellationToken
         );
+        if (_state.Current.Trashed is not null)
+            throw TrashErrors.NameIsTaken(DeletionKinds.Labeling, Name);
+
         await CompleteDeletionAsync(cancellationToken);
 
         var labeling = await compiler.CompileAsync(Name, document, Latest, cancellationToken);
-        await PurgeAsync(version: null, cancellationToken);
         await _state.CommitAsync(
             _state.Current.Add(
                 labeling with
@@ -89,16 +93,8 @@ internal sealed class LabelingGrain(
         );
     }
 
-    public async Task DeleteAsync(CancellationToken cancellationToken)
-    {
-        if (Latest is not null)
-        {
-            await _state.CommitAsync(_state.Current with { Versions = [], IsDeleting = true });
-            await _catalog.PublishAsync(Row);
-        }
-
-        await CompleteDeletionAsync(cancellationToken);
-    }
+    public Task DeleteAsync(CancellationToken cancellationToken) =>
+        ServiceProvider.MoveToTrashAsync(new(DeletionKinds.Labeling, Name));
 
     public async Task TrashAsync(
         int? version,

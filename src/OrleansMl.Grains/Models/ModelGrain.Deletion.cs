@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Publishing;
@@ -9,19 +10,11 @@ namespace OrleansMl.Grains.Models;
 // A version in the trash counts as deleted, but keeps its record, files, reports and dataset hold.
 internal sealed partial class ModelGrain : ITrashableModelGrain
 {
-    public async Task DeleteAsync(int? version, string by, CancellationToken cancellationToken)
-    {
-        await CompletePendingAsync(cancellationToken);
-        if (
-            await Deletion.DeleteAsync(_state.Current, version, by, cancellationToken)
-            is not { } next
-        )
-            return;
-
-        await _state.CommitAsync(next);
-        await PublishAsync();
-        await ReleaseDeletedAsync(cancellationToken);
-    }
+    public Task DeleteAsync(int? version, string by, CancellationToken cancellationToken) =>
+        ServiceProvider.MoveToTrashAsync(
+            new(DeletionKinds.Model, version is null ? Name : $"{Name}@{version}"),
+            by
+        );
 
     public async Task TrashAsync(
         int? version,
@@ -103,6 +96,12 @@ internal sealed partial class ModelGrain : ITrashableModelGrain
         if (others.Count < state.Commands.Count)
             await _state.CommitAsync(state with { Commands = others });
     }
+
+    /// <summary>Keeps a new model from taking over the state of one in the trash.</summary>
+    private Task RequireFreeNameAsync(CancellationToken cancellationToken) =>
+        _state.Current is { Trashed: [_, ..] } state && !state.Exists()
+            ? TrashedModels.RequireNoStateAsync(GrainFactory, Name, cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>Releases the records, files and datasets of deleted versions. Every step is idempotent.</summary>
     private async Task ReleaseDeletedAsync(CancellationToken cancellationToken)

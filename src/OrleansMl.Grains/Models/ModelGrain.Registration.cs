@@ -30,6 +30,7 @@ internal sealed partial class ModelGrain
         if (_state.Current.FindCommand(registration.CommandId) is { } command)
             return await ReplayRegistrationAsync(command, registration, cancellationToken);
 
+        await RequireFreeNameAsync(cancellationToken);
         var state = _state.Current;
         var planner = new RegistrationPlanner(Name, state, projects, ReadVersionAsync, time);
         var pending = await planner.PlanAsync(registration, rules, cancellationToken);
@@ -68,6 +69,7 @@ internal sealed partial class ModelGrain
         if (_state.Current.FindCommand(commandId) is { Registered: { } registered })
             return registered;
 
+        await RequireFreeNameAsync(cancellationToken);
         var state = _state.Current;
         if (state.IsPipeline)
             throw new ConflictException(

@@ -45,7 +45,7 @@ internal sealed partial class ModelGrain(
 
     private ModelReview Review => new(Name, time);
 
-    private VersionDeletion Deletion => new(Name, Aliases, ReadVersionAsync, time);
+    private VersionDeletion Deletion => new(Name, Aliases, time);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {

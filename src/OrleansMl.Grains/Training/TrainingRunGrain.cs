@@ -213,6 +213,12 @@ internal sealed partial class TrainingRunGrain(
     {
         RequireUnusedId();
         RunSpecs.Check(Id, spec, _options.MaxConfigLength);
+        await TrashedModels.RequireFreeNameAsync(
+            GrainFactory,
+            Services.Catalog,
+            spec.Model,
+            cancellationToken
+        );
         await InputsOf(spec).AdmitAsync(cancellationToken);
 
         await CommitAsync(

@@ -14,6 +14,7 @@ using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
+using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;
 using OrleansMl.Services.Work.Custom;
 
@@ -300,11 +301,24 @@ internal sealed partial class WorkGrain(
             await References.ReleaseAsync(CodeHolder, CancellationToken.None);
     }
 
+    private bool HoldsOwnResults(WorkState? task) =>
+        task is { Spec.Kind: var name }
+        && (
+            task.CodeNeeds is not null
+            || name == SearchWork.Kind
+            || kinds.All.Any(kind => kind is CustomWorkKind && kind.Name == name)
+        );
+
     /// <summary>Validates and persists a new task. If an identical task has already succeeded, reuses its result.</summary>
     private async Task CreateAsync(WorkSpec spec, CancellationToken cancellationToken)
     {
         var kind = WorkKind.Find(kinds.All, spec.Kind, ChangeNotes.IsClients);
         Check(spec, kind);
+        if (
+            HoldsOwnResults(State.Trashed)
+            && !spec.SubmittedBy.StartsWith("flow/", StringComparison.Ordinal)
+        )
+            RequireUnusedId();
         if (kind is CustomWorkKind custom)
             await provider
                 .GetRequiredService<CustomTaskAdmission>()
@@ -332,7 +346,7 @@ internal sealed partial class WorkGrain(
                 cancellationToken
             );
 
-        // Flows and promotions derive the IDs of their tasks, so a task in the trash cannot keep its ID.
+        // Flows, imports and promotions derive the IDs of their tasks, and repeat the work of one in the trash.
         await PurgeAsync(version: null, cancellationToken);
         await References.AddAsync(Inputs, spec.Inputs, cancellationToken);
         if (codeOwner is not null && CodeArchive.FindIds(spec.Document) is { Count: > 0 } code)

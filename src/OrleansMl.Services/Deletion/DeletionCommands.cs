@@ -15,6 +15,7 @@ internal sealed class DeletionCommands(
     TrashBin trash,
     TrashRows rows,
     RetentionSettings settings,
+    RetentionPins pins,
     LineageStubs stubs,
     IProjects projects,
     IOptions<DeletionOptions> limits,
@@ -40,16 +41,18 @@ internal sealed class DeletionCommands(
         if (trashed is null)
             return earlier is null
                 ? throw NotFound(resource)
-                : await DescribeAsync(earlier, withEarlier: false, cancellationToken);
+                : await DescribeAsync(earlier, cancellationToken);
         if (options is { Purge: true, DryRun: false })
-            return await PurgeAsync(resource, cancellationToken);
+            return await PurgeAsync(resource, options.Confirmation, cancellationToken);
 
-        return await DescribeAsync(trashed, options.Purge, cancellationToken) with
-        {
-            IsDryRun = options.DryRun,
-            PurgeAt = options.Purge ? null : trashed.Entry.PurgeAt,
-            Notes = [$"The {resource} is already in the trash."],
-        };
+        var result = options.Purge
+            ? await PreviewPurgeAsync(resource, cancellationToken)
+            : await DescribeAsync(trashed, cancellationToken) with
+            {
+                IsDryRun = options.DryRun,
+                PurgeAt = trashed.Entry.PurgeAt,
+            };
+        return result with { Notes = [$"The {resource} is already in the trash."] };
     }
 
     public async Task<DeletionResult> DeleteAsync(
@@ -64,25 +67,33 @@ internal sealed class DeletionCommands(
             throw new ConflictException(rejection);
 
         var now = time.GetUtcNow();
-        var purges = options.Purge || limits.Value.TrashDays <= 0;
+        var purges = limits.Value.Purges(options.Purge);
         var earlier = purges ? await ListEarlierAsync(plan.Root, now, cancellationToken) : [];
+        List<ResourceRef> all = [.. plan.Items.Keys, .. earlier.Select(row => row.Resource)];
+        var dependents = plan.ListDependents(projects);
+        var confirmation = Confirmations.Of(
+            all.Select(each => (each, purges)),
+            dependents.Where(each => each.IsBlocking).Select(each => each.Description)
+        );
+        if (!options.DryRun)
+            Confirmations.Require(options.Confirmation, confirmation);
+
         var bytes = await MeasureAsync(plan, earlier, cancellationToken);
         var result = new DeletionResult
         {
-            Resources =
-            [
-                .. plan.Items.Keys.Concat(earlier.Select(row => row.Resource)).Take(MaxListed),
-            ],
-            Count = plan.Items.Count + earlier.Count,
-            Dependents = [.. plan.ListDependents(projects).Take(MaxListed)],
+            Resources = [.. all.Take(MaxListed)],
+            Purged = purges ? [.. all.Take(MaxListed)] : [],
+            Count = all.Count,
+            Dependents = [.. dependents.Take(MaxListed)],
             Bytes = bytes,
             PurgeAt = purges ? null : now.AddDays(limits.Value.TrashDays),
-            Notes = plan.Description.Notes,
+            Notes = [.. plan.Description.Notes, .. plan.Notes],
         };
         if (options.DryRun)
             return result with
             {
                 IsDryRun = true,
+                Confirmation = confirmation,
                 IsBlocked = rejection is not null,
                 Notes = rejection is null ? result.Notes : [rejection, .. result.Notes],
             };
@@ -125,26 +136,63 @@ internal sealed class DeletionCommands(
                 $"The {resource} cannot be restored, because a newer one has replaced it."
             );
 
-        var result = await DescribeAsync(row, withEarlier: false, cancellationToken);
-        var problems = await trash.RestoreAsync(row, by, cancellationToken);
+        var result = await DescribeAsync(row, cancellationToken);
+        var restored = (await rows.ListTreeAsync(row, cancellationToken)).ConvertAll(each =>
+            each.Resource
+        );
+        List<string> problems = [];
+        var pinned = await pins.ProtectAsync(
+            row.Entry,
+            restored,
+            by,
+            async () => problems = await trash.RestoreAsync(row, by, cancellationToken),
+            cancellationToken
+        );
         return result with
         {
             Bytes = 0,
             Notes =
             [
                 .. problems,
+                .. pinned.Take(MaxListed),
                 .. await FindDeletedDataAsync(result.Resources, cancellationToken),
             ],
         };
     }
 
-    public async Task<DeletionResult> PurgeAsync(
+    public async Task<DeletionResult> PreviewPurgeAsync(
         ResourceRef resource,
         CancellationToken cancellationToken
     )
     {
+        var root = await rows.FindAsync(resource, cancellationToken) ?? throw NotInTrash(resource);
+        List<TrashRow> all =
+        [
+            .. (await rows.ListTreeAsync(root, cancellationToken)).OrderBy(row => row.Order),
+            .. await ListEarlierAsync(resource, root.Entry.DeletedAt, cancellationToken),
+        ];
+        var result = Describe(all);
+        return result with
+        {
+            IsDryRun = true,
+            Purged = result.Resources,
+            Confirmation = Confirmations.Of(
+                all.Select(row => (row.Resource, true)),
+                $"{root.Entry.DeletedAt:O}"
+            ),
+        };
+    }
+
+    public async Task<DeletionResult> PurgeAsync(
+        ResourceRef resource,
+        string? confirmation,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = await PreviewPurgeAsync(resource, cancellationToken);
+        Confirmations.Require(confirmation, result.Confirmation);
+
         var found = await rows.FindAsync(resource, cancellationToken) ?? throw NotInTrash(resource);
-        var result = await DescribeAsync(found, withEarlier: true, cancellationToken);
         var row =
             found.Phase is TrashPhase.Purging
                 ? found
@@ -152,6 +200,8 @@ internal sealed class DeletionCommands(
                     ?? throw NotInTrash(resource);
         return result with
         {
+            IsDryRun = false,
+            Confirmation = null,
             Notes = [.. (await trash.PurgeAsync(row, cancellationToken)).Distinct()],
         };
     }
@@ -171,16 +221,16 @@ internal sealed class DeletionCommands(
         if (plan.FindRejection(force: false, projects) is { } rejection)
             throw new ConflictException(rejection);
 
+        if (
+            await trash.ListEarlierAsync(project, DateTimeOffset.MaxValue, cancellationToken)
+            is [var trashed, ..]
+        )
+            throw new ConflictException(
+                $"The {project} has the {trashed.Resource} in its trash. Purge that first, or move the project to the trash with 'oml project delete {project.Name}'."
+            );
+
         foreach (var leftover in plan.Description.Parts)
             await DeleteAsync(leftover, new() { Purge = true }, by, cancellationToken);
-        foreach (
-            var row in await trash.ListEarlierAsync(
-                project,
-                DateTimeOffset.MaxValue,
-                cancellationToken
-            )
-        )
-            await trash.PurgeAsync(row, cancellationToken);
 
         await ((ProjectRule)planner.RuleOf(project)).RemoveRecordsAsync(project, cancellationToken);
     }
@@ -245,24 +295,19 @@ internal sealed class DeletionCommands(
 
     private async Task<DeletionResult> DescribeAsync(
         TrashRow root,
-        bool withEarlier,
         CancellationToken cancellationToken
-    )
-    {
-        List<TrashRow> all =
-        [
+    ) =>
+        Describe([
             .. (await rows.ListTreeAsync(root, cancellationToken)).OrderBy(row => row.Order),
-            .. withEarlier
-                ? await ListEarlierAsync(root.Resource, root.Entry.DeletedAt, cancellationToken)
-                : [],
-        ];
-        return new()
+        ]);
+
+    private static DeletionResult Describe(List<TrashRow> all) =>
+        new()
         {
             Resources = [.. all.Take(MaxListed).Select(row => row.Resource)],
             Count = all.Count,
             Bytes = all.Sum(row => row.Entry.Bytes),
         };
-    }
 
     private async Task<List<TrashRow>> ListEarlierAsync(
         ResourceRef resource,

@@ -12,7 +12,7 @@ namespace OrleansMl.Services.Deletion;
 internal sealed partial class DeletionSweep(
     DeletionLock turns,
     DeletionPlanner planner,
-    RetentionPlanner retention,
+    ExpiryPlanner expiry,
     DeletionCommands commands,
     TrashBin trash,
     TrashRows rows,
@@ -22,7 +22,8 @@ internal sealed partial class DeletionSweep(
     ILogger<DeletionSweep> logger
 ) : IRetentionPreview
 {
-    private const string Rule = "retention";
+    /// <summary>The author of the sweep's deletions.</summary>
+    public const string Rule = "retention";
 
     // A silo routes to the former champion until it has loaded the new one, and a task's caller has yet to read its result.
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
@@ -45,36 +46,38 @@ internal sealed partial class DeletionSweep(
                 );
         }
 
-        return Add(
-            total,
-            await ApplyRetentionAsync(
-                _ => true,
-                dryRun: false,
-                time.GetUtcNow() - Grace,
-                _kept,
-                proposed: null,
-                cancellationToken
-            )
+        var unusedSince = time.GetUtcNow() - Grace;
+        var planned = await expiry.PlanAsync(
+            _ => true,
+            cancellationToken,
+            unusedSince: unusedSince,
+            kept: _kept
         );
+        return Add(total, await ExpireAllAsync(planned, unusedSince, cancellationToken));
     }
 
-    /// <summary>Deletes the expired resources of some projects that have not been in use since a time.</summary>
-    public Task<DeletionResult> ApplyRetentionAsync(
+    /// <summary>Deletes the expired resources of some projects.</summary>
+    public async Task<DeletionResult> ApplyRetentionAsync(
         Func<string, bool> includesProject,
         bool dryRun,
-        DateTimeOffset unusedSince,
+        string? confirmation,
         CancellationToken cancellationToken
-    ) =>
-        ApplyRetentionAsync(
-            includesProject,
-            dryRun,
-            unusedSince,
-            new KeptResources(),
-            proposed: null,
+    )
+    {
+        var planned = await expiry.PlanAsync(
+            resource => includesProject(resource.ProjectIn(projects)),
             cancellationToken
         );
+        if (dryRun)
+            return await DescribeAsync(planned, cancellationToken);
 
-    public Task<DeletionResult> PreviewAsync(
+        // Nothing is left if a sweep, or this request before its retry, came first.
+        if (planned.Count > 0)
+            Confirmations.Require(confirmation, ConfirmationOf(planned));
+        return await ExpireAllAsync(planned, DateTimeOffset.MaxValue, cancellationToken);
+    }
+
+    public async Task<DeletionResult> PreviewAsync(
         ResourceRef scope,
         RetentionPolicy? policy,
         CancellationToken cancellationToken
@@ -83,110 +86,99 @@ internal sealed partial class DeletionSweep(
         if (policy is not null)
             RetentionSettings.Check(scope, policy);
 
-        return ApplyRetentionAsync(
-            _ => true,
-            dryRun: true,
-            DateTimeOffset.MaxValue,
-            new KeptResources(),
-            new() { Resource = scope, Policy = policy },
-            cancellationToken
+        // The policy also answers for what its deletions leave to other policies, such as a purged model's training data.
+        var planned = await expiry.PlanAsync(
+            IsInProject,
+            cancellationToken,
+            new() { Resource = scope, Policy = policy }
         );
+        var anyway = (await expiry.PlanAsync(IsInProject, cancellationToken))
+            .Select(each => (each.Plan.Root, each.IsPurged))
+            .ToHashSet();
+        planned.RemoveAll(each =>
+            each.Setting.Resource != scope && anyway.Contains((each.Plan.Root, each.IsPurged))
+        );
+        return await DescribeAsync(planned, cancellationToken);
+
+        bool IsInProject(ResourceRef resource) =>
+            resource.ProjectIn(projects) == scope.ProjectIn(projects);
     }
 
-    private async Task<DeletionResult> ApplyRetentionAsync(
-        Func<string, bool> includesProject,
-        bool dryRun,
-        DateTimeOffset unusedSince,
-        KeptResources kept,
-        RetentionSetting? proposed,
+    private static string ConfirmationOf(List<Expiry> planned) =>
+        Confirmations.Of(
+            from each in planned
+            from resource in each.Plan.Items.Keys
+            select (resource, each.IsPurged)
+        );
+
+    private async Task<DeletionResult> DescribeAsync(
+        List<Expiry> planned,
         CancellationToken cancellationToken
     )
     {
-        var total = new DeletionResult { IsDryRun = dryRun };
-        HashSet<ResourceRef> covered = [];
-        foreach (var kind in RetentionPlanner.Kinds)
-        {
-            var scan = planner.BeginScan(cancellationToken);
-            var expired = await retention.FindExpiredAsync(kind, scan, proposed);
-            var deferred = kept.SelectDeferred(
-                kind,
-                expired.Select(each => each.Resource).ToHashSet()
-            );
-            foreach (var (resource, setting) in expired)
-            {
-                if (
-                    covered.Contains(resource)
-                    || deferred.Contains(resource)
-                    || !includesProject(resource.ProjectIn(projects))
+        var total = new DeletionResult { IsDryRun = true, Confirmation = ConfirmationOf(planned) };
+        foreach (var each in planned)
+            total = Add(
+                total,
+                await commands.DeleteAsync(
+                    each.Plan,
+                    new() { DryRun = true, Purge = each.IsPurged },
+                    Rule,
+                    cancellationToken
                 )
-                    continue;
+            );
 
-                if (await PlanAsync(resource, scan) is not { } plan)
-                {
-                    kept.Add(resource);
-                    continue;
-                }
-
-                if (plan.Description.UsedUntil > unusedSince)
-                    continue;
-
-                covered.UnionWith(plan.Items.Keys);
-                total = Add(
-                    total,
-                    dryRun
-                        ? await commands.DeleteAsync(
-                            plan,
-                            new() { DryRun = true },
-                            Rule,
-                            cancellationToken
-                        ) with
-                        {
-                            Notes = [],
-                        }
-                        : await TryAsync(
-                            resource,
-                            token => ExpireAsync(resource, setting, unusedSince, token),
-                            cancellationToken
-                        )
-                );
-            }
-        }
-
-        return dryRun && covered.Any(each => each.Kind == DeletionKinds.Model)
-            ? total with
-            {
-                Notes =
+        return total with
+        {
+            Notes = planned.Exists(each =>
+                each is { Plan.Root.Kind: DeletionKinds.Model, IsPurged: false }
+            )
+                ?
                 [
                     "Once these model versions are purged, the dataset versions that they were trained on can expire too.",
-                ],
-            }
-            : total;
+                ]
+                : [],
+        };
     }
 
-    /// <summary>Returns null if the resource is in use or does not exist.</summary>
-    private async Task<DeletionPlan?> PlanAsync(ResourceRef resource, ClusterScan scan) =>
-        await planner.PlanAsync(resource, scan) is { IsRetained: false } plan
-        && plan.FindRejection(force: false, projects) is null
-            ? plan
-            : null;
-
-    private async Task<DeletionResult> ExpireAsync(
-        ResourceRef resource,
-        RetentionSetting setting,
+    private async Task<DeletionResult> ExpireAllAsync(
+        List<Expiry> planned,
         DateTimeOffset unusedSince,
         CancellationToken cancellationToken
     )
     {
-        // A pin, an alias or another policy may have been set while this call waited for its turn.
+        var total = new DeletionResult();
+        foreach (var each in planned)
+            total = Add(
+                total,
+                await TryAsync(
+                    each.Plan.Root,
+                    token => ExpireAsync(each, unusedSince, token),
+                    cancellationToken
+                )
+            );
+
+        return total;
+    }
+
+    private async Task<DeletionResult> ExpireAsync(
+        Expiry planned,
+        DateTimeOffset unusedSince,
+        CancellationToken cancellationToken
+    )
+    {
+        // A pin, an alias, another policy or another part may have appeared while this call waited for its turn.
+        var (resource, setting) = (planned.Plan.Root, planned.Setting);
         var scan = planner.BeginScan(cancellationToken);
         if (
             !(await scan.ReadAsync<RetentionSetting>(CatalogKinds.Retention)).Contains(setting)
-            || await PlanAsync(resource, scan) is not { } plan
+            || await expiry.PlanIfUnusedAsync(resource, scan) is not { } plan
             || plan.Description.UsedUntil > unusedSince
+            || !plan.Items.Keys.All(planned.Plan.Items.ContainsKey)
         )
             return new();
 
-        var options = new DeleteOptions { Purge = setting.Policy!.Purge };
+        var options = new DeleteOptions { Purge = planned.IsPurged };
         return await AuditAsync(
             "resource.delete",
             resource,
@@ -206,7 +198,7 @@ internal sealed partial class DeletionSweep(
                 "resource.purge",
                 resource,
                 "expired in the trash",
-                () => commands.PurgeAsync(resource, cancellationToken),
+                () => commands.PurgeAsync(resource, confirmation: null, cancellationToken),
                 cancellationToken
             )
             : new();
@@ -257,6 +249,7 @@ internal sealed partial class DeletionSweep(
             [
                 .. total.Resources.Concat(next.Resources).Take(DeletionCommands.MaxListed),
             ],
+            Purged = [.. total.Purged.Concat(next.Purged).Take(DeletionCommands.MaxListed)],
             Count = total.Count + next.Count,
             Bytes = total.Bytes + next.Bytes,
             Notes = [.. total.Notes.Concat(next.Notes).Take(DeletionCommands.MaxListed)],

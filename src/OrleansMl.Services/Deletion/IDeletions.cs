@@ -34,11 +34,24 @@ public interface IDeletions : IGrainWithStringKey
     );
 
     /// <summary>Purges a resource from the trash. A newer resource with the same name is not affected.</summary>
+    /// <exception cref="Contracts.ConflictException">A confirmation is given, and is not that of the current preview.</exception>
     [Alias("Purge")]
     [ResponseTimeout(Timeout)]
-    Task<DeletionResult> PurgeAsync(ResourceRef resource, CancellationToken cancellationToken);
+    Task<DeletionResult> PurgeAsync(
+        ResourceRef resource,
+        string? confirmation,
+        CancellationToken cancellationToken
+    );
 
-    /// <summary>Purges the trash and the leftover tasks of a project that is otherwise empty, but keeps the project.</summary>
+    /// <summary>Lists what purging a resource would delete.</summary>
+    [Alias("PreviewPurge")]
+    [ResponseTimeout(Timeout)]
+    Task<DeletionResult> PreviewPurgeAsync(
+        ResourceRef resource,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Purges the leftover tasks of a project that has no other resources, not even in the trash, but keeps the project.</summary>
     [Alias("ClearProject")]
     [ResponseTimeout(Timeout)]
     Task ClearProjectAsync(string project, string by, CancellationToken cancellationToken);
@@ -57,11 +70,13 @@ public interface IDeletions : IGrainWithStringKey
     Task<IReadOnlyList<string>> ListTrashOwnersAsync(CancellationToken cancellationToken);
 
     /// <summary>Applies the retention policies of some projects now.</summary>
+    /// <exception cref="Contracts.ConflictException">A confirmation is given, and is not that of a current dry run.</exception>
     [Alias("ApplyRetention")]
     [ResponseTimeout(Timeout)]
     Task<DeletionResult> ApplyRetentionAsync(
         string[] projects,
         bool dryRun,
+        string? confirmation,
         CancellationToken cancellationToken
     );
 

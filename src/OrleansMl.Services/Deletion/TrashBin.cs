@@ -13,6 +13,7 @@ internal sealed class TrashBin(
     TrashRows rows,
     DeletionPlanner planner,
     RetentionSettings settings,
+    PurgedShares shares,
     IResourceRows tables,
     IStorageMaintenance storage,
     IProjects projects
@@ -117,6 +118,7 @@ internal sealed class TrashBin(
                     is null
             )
                 await settings.ForgetAsync(row.Resource, row.Entry.DeletedAt, cancellationToken);
+            await shares.RemoveAsync(row.Resource, cancellationToken);
             await rows.RemoveAsync(row.Resource, cancellationToken);
         }
 

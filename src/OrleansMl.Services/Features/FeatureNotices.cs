@@ -51,6 +51,11 @@ internal sealed partial class FeatureNotices(
                 CancellationToken.None
             );
         }
+        catch (ConflictException inTrash)
+        {
+            // A topic in the trash has no consumers, and waiting for it would also hold back the log.
+            LogNotifyFailed(inTrash, view.Id);
+        }
         catch (Exception error)
         {
             LogNotifyFailed(error, view.Id);

@@ -107,10 +107,20 @@ public sealed class TopicTables(
         DatasetManifest? table,
         string topic,
         CancellationToken cancellationToken
-    ) =>
-        table?.Events is { } had && TopicPosition.TryParse(had.Next, out var next)
+    )
+    {
+        // The position in a purged topic would skip the first events of a new one with its name.
+        return
+            table?.Events is { } had
+            && TopicPosition.TryParse(had.Next, out var next)
+            && (
+                had.TopicCreatedAt is null
+                || had.TopicCreatedAt
+                    == (await events.GetTopicAsync(topic, cancellationToken)).CreatedAt
+            )
             ? next
             : await events.ResolveAsync(topic, "earliest", cancellationToken);
+    }
 
     /// <summary>Appends the next events. Returns false if there are none left.</summary>
     private async Task<bool> AddAsync(
@@ -208,6 +218,9 @@ public sealed class TopicTables(
                 Events = new DatasetEvents
                 {
                     Topic = topic,
+                    TopicCreatedAt = (
+                        await events.GetTopicAsync(topic, cancellationToken)
+                    ).CreatedAt,
                     Next = $"{next}",
                     Unreadable = CountUnreadable(latest, values),
                 },

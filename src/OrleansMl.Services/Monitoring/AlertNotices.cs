@@ -41,6 +41,11 @@ internal sealed partial class AlertNotices(
                     cancellationToken
                 );
             }
+            catch (ConflictException inTrash)
+            {
+                // A topic in the trash has no consumers, and waiting for it would also hold back the log.
+                LogNotPublished(inTrash, notices.Count, model);
+            }
             catch (Exception error)
             {
                 LogNotPublished(error, notices.Count, model);

@@ -262,6 +262,8 @@ internal sealed class RetrainingSwitch(
 
     private async Task RequireFreeNamesAsync(string model, CancellationToken cancellationToken)
     {
+        // Outcomes from before this model's first cycle are those of an earlier model with its name.
+        var isFirst = (await store.GetStateAsync(model, cancellationToken)).CreatedAt is null;
         foreach (
             var name in new[] { RetrainingNames.Dataset(model), RetrainingNames.HeldDataset(model) }
         )
@@ -269,7 +271,7 @@ internal sealed class RetrainingSwitch(
             if (
                 await grains.GetGrain<IDatasetGrain>(name).GetAsync(cancellationToken)
                     is { Versions.Count: > 0 } dataset
-                && dataset.Latest?.Source != OutcomeSource.Of(model)
+                && (isFirst || dataset.Latest?.Source != OutcomeSource.Of(model))
             )
                 throw new ConflictException(
                     $"Continuous training of model '{model}' writes the dataset '{name}', which contains other data. Delete that dataset, or choose another model name."

@@ -5,7 +5,6 @@ using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Mirroring;
-using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Serving;
 
@@ -154,7 +153,14 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
                     ],
                     "job = @name"
                 ),
-                DeletionKinds.Topic => [SqlEventLog.PurgeTrashed],
+                DeletionKinds.Topic =>
+                [
+                    .. DeleteFrom(
+                        ["oml_event", "oml_event_id"],
+                        "topic = @name AND EXISTS (SELECT 1 FROM oml_topic WHERE topic = @hidden)"
+                    ),
+                    .. DeleteFrom(["oml_event_partition", "oml_topic"], "topic = @hidden"),
+                ],
                 DeletionKinds.TrackedRun =>
                 [
                     $"UPDATE oml_tracked_run SET deleted_at = 0 WHERE deleted_at IS NOT NULL AND seq IN ({RunWithTrials})",

@@ -1,7 +1,9 @@
 using System.Data.Common;
 using System.Globalization;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
@@ -13,29 +15,13 @@ namespace OrleansMl.Storage.Events;
 /// <inheritdoc/>
 internal sealed class SqlEventLog(
     Database database,
-    EventRows rows,
     EventWriter writer,
     EventTrimming trimming,
     TimeProvider time,
     Suppressions? suppressions = null
 ) : IEventLog
 {
-    /// <summary>Removes the topic <c>@name</c> if it is in the trash, where its key is <c>@hidden</c>.</summary>
-    internal const string PurgeTrashed = """
-        DELETE FROM oml_event WHERE topic = @name AND EXISTS (SELECT 1 FROM oml_topic WHERE topic = @hidden);
-        DELETE FROM oml_event_id WHERE topic = @name AND EXISTS (SELECT 1 FROM oml_topic WHERE topic = @hidden);
-        DELETE FROM oml_event_partition WHERE topic = @hidden;
-        DELETE FROM oml_topic WHERE topic = @hidden
-        """;
-
     private const int MaxTopics = 1_000;
-    private static readonly string[] TopicTables =
-    [
-        "oml_event",
-        "oml_event_id",
-        "oml_event_partition",
-        "oml_topic",
-    ];
 
     public async Task EnsureTopicAsync(
         string topic,
@@ -94,38 +80,6 @@ internal sealed class SqlEventLog(
     public Task<IReadOnlyList<TopicSnapshot>> ListTopicsAsync(
         CancellationToken cancellationToken
     ) => ReadTopicsAsync(null, cancellationToken);
-
-    public async Task DeleteTopicAsync(string topic, CancellationToken cancellationToken) =>
-        await database.TransactAsync(
-            "delete a topic",
-            async (connection, token) =>
-            {
-                // The locks block new groups, and make publishers either finish first or fail.
-                await connection.ScalarAsync(
-                    database.LockRow("SELECT topic FROM oml_topic WHERE topic = @topic"),
-                    token,
-                    ("topic", topic)
-                );
-                await rows.LockAllAsync(connection, topic, token);
-                foreach (
-                    var (group, _, output, _) in await GroupDefinition.ListAsync(connection, token)
-                )
-                {
-                    if (group.Topic == topic || output == topic)
-                        throw new ConflictException(
-                            $"Topic '{topic}' is the input or output of consumer group '{group.Name}'. First delete that group, which belongs to topic '{group.Topic}'."
-                        );
-                }
-                foreach (var table in TopicTables)
-                    await connection.RunAsync(
-                        $"DELETE FROM {table} WHERE topic = @topic",
-                        token,
-                        ("topic", topic)
-                    );
-                return 0;
-            },
-            cancellationToken
-        );
 
     public async Task<IReadOnlyList<EventReceipt>> PublishAsync(
         string topic,
@@ -381,7 +335,17 @@ internal sealed class SqlEventLog(
         if (made == 0)
             return false;
 
-        await connection.RunAsync(PurgeTrashed, token, ("name", topic), ("hidden", $"~{topic}"));
+        // The events of a topic in the trash are still stored under its name.
+        if (
+            await connection.ScalarAsync(
+                "SELECT 1 FROM oml_topic WHERE topic = @hidden",
+                token,
+                ("hidden", $"~{topic}")
+            )
+            is not null
+        )
+            throw TrashErrors.NameIsTaken(DeletionKinds.Topic, topic);
+
         await connection.RunManyAsync(
             "INSERT INTO oml_event_partition (topic, part, first_position, next_position, bytes) VALUES (@topic, @part, 0, 0, 0)",
             [

@@ -81,7 +81,7 @@ def predict(
         # The key keeps all requests of this call on one version of a split or canary.
         request_key = new_id()
 
-    call = _Call(transport, name, reference, key_headers(request_key), needs_ids)
+    call = _Call(transport, name, reference, routing_headers(reference, request_key), needs_ids)
 
     if images := _image_rows.find(rows, version, columns_read_by(version) | kept if version else None):
         scored = _score_images(call, images)
@@ -113,9 +113,12 @@ def predict(
     return frame
 
 
-def key_headers(request_key: str | None) -> dict[str, str]:
+def routing_headers(reference: str | None, request_key: str | None) -> dict[str, str]:
+    # The cluster keeps a version that is called by its number, unless we looked that number up ourselves.
+    headers = {} if reference is not None and reference.isdecimal() else {"X-Version-Resolved": "true"}
+
     # Printable ASCII is sent as it is, so that a key selects the same version as over HTTP.
-    return {} if request_key is None else {"X-Request-Key": quote(str(request_key), safe=_PRINTABLE)}
+    return headers if request_key is None else headers | {"X-Request-Key": quote(str(request_key), safe=_PRINTABLE)}
 
 
 def has_traffic_policy(transport: Transport, name: str, reference: str | None) -> bool:

@@ -7,7 +7,7 @@ from typing import Any
 import pandas as pd
 
 from ._bodies import given, json_body
-from ._predictions import columns_read_by, has_traffic_policy, key_headers, require_id
+from ._predictions import columns_read_by, has_traffic_policy, require_id, routing_headers
 from ._transport import TRANSFER_TIMEOUT, Json, Transport, api, read_json
 from ._warnings import warn
 from .errors import DataWarning, InvalidInputError
@@ -34,7 +34,7 @@ class Call:
         is_routed = not number or has_traffic_policy(self.transport, name, self.reference)
         reference = self.reference if is_routed else number
         path = api("models", name, action) if reference is None else api("models", name, "versions", reference, action)
-        headers = key_headers(self.request_key)
+        headers = routing_headers(self.reference, self.request_key)
         response: Json = self.transport.call(
             "POST", path, read_json, body=json_body(body), timeout=TRANSFER_TIMEOUT, headers=headers
         )

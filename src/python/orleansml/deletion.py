@@ -18,6 +18,16 @@ class Deletion(Displayed):
         return [(each["kind"], each["name"]) for each in self.raw["resources"]]
 
     @property
+    def purged(self) -> list[tuple[str, str]]:
+        """Those of `resources` that are deleted permanently, instead of being moved to the trash."""
+        return [(each["kind"], each["name"]) for each in self.raw.get("purged", [])]
+
+    @property
+    def confirmation(self) -> str | None:
+        """After a dry run, the value for `confirm` with which the deletion deletes nothing else."""
+        return self.raw.get("confirmation")
+
+    @property
     def dependents(self) -> list[str]:
         """What depends on the resources, starting with what blocks their deletion."""
         return [each["description"] for each in self.raw["dependents"]]
@@ -41,5 +51,6 @@ class Deletion(Displayed):
         return f"{self._verb}: {self.raw['count']:,} ({self.bytes:,} bytes)"
 
     def _remarks(self) -> list[str]:
-        listed = [f"{kind} {name}" for kind, name in self.resources]
+        purged = set(self.purged)
+        listed = [" ".join(each) + (" (permanently)" if each in purged else "") for each in self.resources]
         return listed + [f"dependent: {each}" for each in self.dependents] + self.notes

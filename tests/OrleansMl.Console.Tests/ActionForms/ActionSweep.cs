@@ -130,6 +130,14 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
             setting.Resource.Name == "shop.aging"
         );
 
+        await Site.Own.Client.Datasets.ImportAsync("shop.aging", [file], cancellationToken: Token);
+        review = await SubmitAsync(
+            await SubmitAsync(review, "run", values, HttpStatusCode.Conflict),
+            "review",
+            values
+        );
+        Assert.Contains("dataset 'shop.aging@3'", ListDatasets(review));
+
         var storage = await SubmitAsync(review, "run", values);
         Assert.Contains("keep the last 1", storage.RowWith("shop.aging"));
         await AssertRunsAsync(review);
@@ -140,7 +148,7 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
             []
         );
         await SubmitAsync(expired, "run", []);
-        Assert.Equal([3], (await Site.Own.Client.Datasets.GetAsync("shop.aging", Token)).Versions);
+        Assert.Equal([4], (await Site.Own.Client.Datasets.GetAsync("shop.aging", Token)).Versions);
         await AssertRunsAsync(
             await Site.Viewer.OpenAsync("retention/remove?kind=dataset&name=shop.aging")
         );
@@ -230,8 +238,8 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
     )
     {
         Dictionary<string, string> fields = new(values) { ["step"] = step };
-        if (page.QuerySelector("[name=reviewed]")?.GetAttribute("value") is { } reviewed)
-            fields["reviewed"] = reviewed;
+        foreach (var hidden in page.QuerySelectorAll("#action-preview input[type=hidden]"))
+            fields[hidden.GetAttribute("name")!] = hidden.GetAttribute("value") ?? "";
 
         return Site.Viewer.SubmitAsync(
             page,

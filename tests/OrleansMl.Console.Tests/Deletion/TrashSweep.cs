@@ -8,7 +8,12 @@ public sealed class TrashSweep(SweepSite site, Browser browser)
     : PageSweep<TrashSweep>(site, browser),
         ISweptArea
 {
-    public static SweptPage[] Pages => [new("trash"), new("trash/dataset/{p}.rows@1/delete")];
+    public static SweptPage[] Pages =>
+        [
+            new("trash"),
+            new("trash/dataset/{p}.rows@1/delete"),
+            new("trash/dataset/{p}.discarded/purge"),
+        ];
 
     static async Task ISweptArea.SeedAsync(SweepProject project)
     {

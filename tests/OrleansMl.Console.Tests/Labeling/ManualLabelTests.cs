@@ -117,6 +117,7 @@ public sealed class ManualLabelTests(ConsoleWorld world)
         );
 
         await world.Client.Labelings.DeleteAsync("copied", Token);
+        await world.Client.Deletion.PurgeAsync(new("labeling", "copied"), Token);
         using var recreated = await MessageLabeling.CreateAsync(world, "copied");
         Assert.Empty(await recreated.ReadLabelsAsync());
     }

@@ -3,13 +3,12 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Deletion;
-using OrleansMl.Core.Events;
 using OrleansMl.Services.Deletion;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 
 /// <summary>Deletes at once through the world's grains, so its trash is always empty.</summary>
-internal sealed class WorldDeletions(IGrainFactory grains, IEventLog events) : IDeletions
+internal sealed class WorldDeletions(IGrainFactory grains) : IDeletions
 {
     public async Task<DeletionResult> DeleteAsync(
         ResourceRef resource,
@@ -27,7 +26,6 @@ internal sealed class WorldDeletions(IGrainFactory grains, IEventLog events) : I
                 DeletionKinds.Schedule => grains
                     .GetGrain<IBatchScheduleGrain>(resource.Name)
                     .DeleteAsync(cancellationToken),
-                DeletionKinds.Topic => events.DeleteTopicAsync(resource.Name, cancellationToken),
                 _ => throw Missing(resource),
             }
         );
@@ -40,8 +38,14 @@ internal sealed class WorldDeletions(IGrainFactory grains, IEventLog events) : I
         CancellationToken cancellationToken
     ) => throw Missing(resource);
 
+    public Task<DeletionResult> PreviewPurgeAsync(
+        ResourceRef resource,
+        CancellationToken cancellationToken
+    ) => throw Missing(resource);
+
     public Task<DeletionResult> PurgeAsync(
         ResourceRef resource,
+        string? confirmation,
         CancellationToken cancellationToken
     ) => throw Missing(resource);
 
@@ -60,6 +64,7 @@ internal sealed class WorldDeletions(IGrainFactory grains, IEventLog events) : I
     public Task<DeletionResult> ApplyRetentionAsync(
         string[] projects,
         bool dryRun,
+        string? confirmation,
         CancellationToken cancellationToken
     ) => SweepAsync(cancellationToken);
 

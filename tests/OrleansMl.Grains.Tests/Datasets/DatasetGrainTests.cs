@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 
@@ -89,14 +90,10 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
             GrainCluster.Cancel
         );
 
-        var one = await Assert.ThrowsAsync<ConflictException>(() =>
-            dataset.DeleteAsync(1, GrainCluster.Cancel)
-        );
-        var all = await Assert.ThrowsAsync<ConflictException>(() =>
-            dataset.DeleteAsync(null, GrainCluster.Cancel)
-        );
-        await dataset.DeleteAsync(2, GrainCluster.Cancel);
-        await dataset.DeleteAsync(2, GrainCluster.Cancel);
+        var one = await Assert.ThrowsAsync<ConflictException>(() => dataset.PruneAsync(1));
+        var all = await Assert.ThrowsAsync<ConflictException>(() => dataset.PruneAsync(null));
+        await dataset.PruneAsync(2);
+        await dataset.PruneAsync(2);
 
         Assert.Contains("run/r1", one.Message, StringComparison.Ordinal);
         Assert.Contains("run/r1", all.Message, StringComparison.Ordinal);
@@ -105,7 +102,7 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
         Assert.NotEmpty(cluster.References.Of($"dataset/{_dataset}@1"));
 
         await dataset.ReleaseAsync("run/r1", GrainCluster.Cancel);
-        await dataset.DeleteAsync(null, GrainCluster.Cancel);
+        await dataset.PruneAsync(null);
         Assert.Equal(0, (await dataset.GetAsync(GrainCluster.Cancel))!.LatestVersion);
         Assert.Null(cluster.Catalog.Find(CatalogKinds.Dataset, _dataset));
         var next = await dataset.CommitAsync(TestDatasets.Commit("c"), GrainCluster.Cancel);
@@ -218,7 +215,7 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
             );
             await GrainCluster.RetryAsync(async () =>
             {
-                await dataset.DeleteAsync(1, GrainCluster.Cancel);
+                await dataset.PruneAsync(1);
                 return true;
             });
             struck = cluster.Faults.Struck;

@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Erasure.Datasets;
 
@@ -42,7 +43,7 @@ internal sealed class GrowingDataset(GrainCluster cluster, string name, int keys
     public Task DeleteAsync(int version) =>
         GrainCluster.RetryAsync(async () =>
         {
-            await Grain.DeleteAsync(version, GrainCluster.Cancel);
+            await Grain.PruneAsync(version);
             return Expected.Remove(version);
         });
 

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Datasets;
+using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Deletion;
 
@@ -42,7 +43,7 @@ public sealed class ManifestStorageTests(SharedCluster shared) : IClassFixture<S
             );
 
         // Version 256 is the base of versions 257, 272 and 512.
-        await dataset.DeleteAsync(256, GrainCluster.Cancel);
+        await dataset.PruneAsync(256);
         await Cluster.DeactivateAsync(dataset);
 
         foreach (var version in new[] { 1, 257, 272, 1_001 })

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Training;
 
@@ -91,7 +92,7 @@ public sealed class PrivacyBudgetTests
         Assert.Equal(3, accepted.Count(isAccepted => isAccepted));
         foreach (var charge in (await dataset.GetAsync(Cancel))!.Privacy!.Charges)
             await dataset.ReleaseAsync($"run/{charge.Run}", Cancel);
-        await dataset.DeleteAsync(version: null, Cancel);
+        await dataset.PruneAsync(version: null);
         await dataset.SetPrivacyAsync(null, Cancel);
         await dataset.CommitAsync(TestDatasets.Commit("second"), Cancel);
         await dataset.SetPrivacyAsync(Policy, Cancel);

@@ -16,7 +16,7 @@ public sealed class DeletionRuleTests
     private static readonly Dictionary<string, string> Removed = new()
     {
         [DeletionKinds.Model] =
-            "model model-version model-report model-serving model-traffic model-watch model-residency model-devices device-version standing-alerts",
+            "model model-version model-report model-serving model-traffic model-watch model-residency model-devices device-version standing-alerts called-version",
         [DeletionKinds.Dataset] = "dataset dataset-version dataset-files",
         [DeletionKinds.Run] = "training-run",
         [DeletionKinds.Task] = "work found",

@@ -12,6 +12,7 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Flows;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Tests.Datasets;
+using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Work;
 using static OrleansMl.Grains.Tests.Flows.FlowWorld;
@@ -148,7 +149,7 @@ public sealed class FlowGrainTests
                     begun.Select(firing => firing.Job).Order(),
                     (await RunsAsync(world, name)).Order()
                 );
-                await flow.DeleteAsync(GrainCluster.Cancel);
+                await flow.TrashAndPurgeAsync();
                 // The next round begins at a time of the schedule, too.
                 world.Cluster.Time.Advance(TimeSpan.FromMinutes(7));
             }
@@ -194,7 +195,7 @@ public sealed class FlowGrainTests
         await RemindAsync(flow);
         await TakeAsync("0-3");
         Assert.Equal(2, (await RunsAsync(world)).Count);
-        await flow.DeleteAsync(GrainCluster.Cancel);
+        await flow.TrashAndPurgeAsync();
         Assert.Empty(seen);
 
         Task TakeAsync(string place) =>
@@ -357,7 +358,7 @@ public sealed class FlowGrainTests
         world.Files.IsFull = false;
         await people.CommitAsync(TestDatasets.Commit("b"), GrainCluster.Cancel);
         var first = Read<BackfillState>(await FillAsync(WorkPhase.Succeeded));
-        await Flow(world).DeleteAsync(GrainCluster.Cancel);
+        await Flow(world).TrashAndPurgeAsync();
         await SetAsync(world, Data.Replace("to: 2", "to: 3", StringComparison.Ordinal));
         var second = Read<BackfillState>(await FillAsync(WorkPhase.Succeeded));
 

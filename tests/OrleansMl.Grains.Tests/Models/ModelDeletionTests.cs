@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Operations;
+using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 
@@ -71,7 +72,7 @@ public sealed class ModelDeletionTests(SharedCluster shared) : IClassFixture<Sha
             cluster.Faults.Arm(n, afterTheWrite, only: "state ");
             var snapshot = await GrainCluster.RetryAsync(async () =>
             {
-                await model.DeleteAsync(2, "me", Cancel);
+                await model.TrashAndPurgeAsync(2);
                 return (await model.GetAsync(Cancel))!;
             });
             struck = cluster.Faults.Struck;

@@ -15,7 +15,6 @@ public sealed class VersionDeletionTests
     private readonly VersionDeletion _deletion = new(
         "churn",
         new ModelAliases("churn", new ModelOptions(), Time),
-        (_, _) => throw new InvalidOperationException("The trash needs no version records."),
         Time
     );
 

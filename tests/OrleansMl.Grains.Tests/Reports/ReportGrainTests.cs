@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Reports;
+using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Reports;
@@ -45,7 +46,7 @@ public sealed class ReportGrainTests(SharedCluster shared) : IClassFixture<Share
                 .SetEquals([second.Artifact, full.Artifact])
         );
 
-        await _cluster.Model(_model).DeleteAsync(1, "test", Cancel);
+        await _cluster.Model(_model).TrashAndPurgeAsync(1);
 
         await Assert.ThrowsAsync<NotFoundException>(() =>
             grain.StoreAsync(full, replace: true, Cancel)

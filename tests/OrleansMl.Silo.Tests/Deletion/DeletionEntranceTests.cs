@@ -1,7 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Silo.Tests.Federated;
 using OrleansMl.Silo.Tests.Security.Projects;
@@ -35,6 +39,43 @@ public sealed class DeletionEntranceTests(ProjectSilo silo) : IClassFixture<Proj
             dataset,
             Assert.Single(await silo.Admin.Deletion.ListTrashAsync(Token)).Resource
         );
+    }
+
+    [Fact]
+    public async Task The_grains_of_models_flows_and_schedules_delete_through_the_trash()
+    {
+        var (name, grains) = ("b.own", silo.Silo.Services.GetRequiredService<IGrainFactory>());
+        var (model, flow) = (grains.GetGrain<IModelGrain>(name), grains.GetGrain<IFlowGrain>(name));
+        var schedule = grains.GetGrain<IBatchScheduleGrain>(name);
+        await model.RegisterStoredVersionAsync("first", "sklearn", Token);
+        await flow.SetAsync(
+            "steps: { score: { do: score, with: { model: b.m, dataset: b.d } } }",
+            "ada",
+            expected: 0,
+            Token
+        );
+        await schedule.SetAsync(
+            new()
+            {
+                Cron = "0 0 1 7 *",
+                Batch = new() { Model = "b.m", Dataset = "b.d" },
+            },
+            expected: null,
+            Token
+        );
+
+        await model.DeleteAsync(version: null, "ada", Token);
+        await flow.DeleteAsync(Token);
+        await schedule.DeleteAsync(Token);
+
+        Assert.Null(await flow.GetAsync(Token));
+        foreach (
+            var kind in new[] { DeletionKinds.Model, DeletionKinds.Flow, DeletionKinds.Schedule }
+        )
+            await silo.Admin.Deletion.RestoreAsync(new(kind, name), Token);
+        Assert.NotNull(await model.GetAsync(Token));
+        Assert.NotNull(await flow.GetAsync(Token));
+        Assert.NotNull(await schedule.GetAsync(Token));
     }
 
     [Fact]

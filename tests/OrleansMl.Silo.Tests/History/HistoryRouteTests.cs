@@ -74,10 +74,11 @@ public sealed class HistoryRouteTests(ProjectSilo silo) : IClassFixture<ProjectS
         );
         Assert.Equal(4, Requests((await ReadAsync(silo.Admin, HistoryScope.Project, "c"))[0]));
 
-        await silo
-            .Silo.Services.GetRequiredService<IGrainFactory>()
-            .GetGrain<IModelGrain>("c.x")
-            .DeleteAsync(null, "test", Token);
+        await silo.Admin.Deletion.DeleteAsync(
+            new("model", "c.x"),
+            new() { Force = true, Purge = true },
+            Token
+        );
         await RejectedAsync(HttpStatusCode.NotFound, silo.Admin, HistoryScope.Model, "c.x");
         await silo.Admin.Projects.DeleteAsync("c", Token);
         await silo.Admin.Projects.CreateAsync(new ProjectRequest { Name = "c" }, Token);

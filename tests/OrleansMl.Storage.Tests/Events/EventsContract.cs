@@ -322,11 +322,6 @@ public abstract partial class EventsContract(DatabaseProvider provider, Postgres
         await Assert.ThrowsAsync<ConflictException>(() => SubscribeAsync("c", "in"));
         await Assert.ThrowsAsync<InvalidInputException>(() => SubscribeAsync("in", "in"));
         await Assert.ThrowsAsync<NotFoundException>(() => SubscribeAsync("in", "none"));
-        await Assert.ThrowsAsync<ConflictException>(() => Log.DeleteTopicAsync("c", Token));
-        await Groups.DeleteAsync(new GroupId("b", "s"), Token);
-        await Log.DeleteTopicAsync("c", Token);
-
-        Assert.Equal(["b", "in"], (await Log.ListTopicsAsync(Token)).Select(t => t.Name));
     }
 
     [Fact]

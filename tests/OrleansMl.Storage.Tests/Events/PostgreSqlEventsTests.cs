@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Events;
 using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Operations;
@@ -40,9 +41,13 @@ public sealed class PostgreSqlEventsTests(PostgresServer postgres)
         var deleting = await WhileAsync(
             (connection, token) =>
                 Db.Get<EventAppender>().AppendAsync(connection, "news", [Message("1")], token),
-            () => log.DeleteTopicAsync("news", Token)
+            () => Db.Get<IResourceRows>().TrashAsync(new("topic", "news"), Token)
         );
         await deleting;
+        await Assert.ThrowsAsync<ConflictException>(() =>
+            log.EnsureTopicAsync("news", TopicSpec.Default, Token)
+        );
+        await Db.Get<IResourceRows>().PurgeAsync(new("topic", "news"), Token);
 
         await log.PutTopicAsync("news", new TopicSpec { Partitions = 1 }, Token);
         var receipt = Assert.Single(await log.PublishAsync("news", [Message("1")], Token));

@@ -58,7 +58,7 @@ public interface IBatchScheduleGrain : IGrainWithStringKey
     Task<ScheduleFiring> RunAsync(string commandId, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Deletes the schedule without stopping the jobs that it has submitted. The call has no effect if the schedule does not exist.
+    /// Moves the schedule to the trash without stopping the jobs that it has submitted. The call has no effect if the schedule does not exist.
     /// </summary>
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);

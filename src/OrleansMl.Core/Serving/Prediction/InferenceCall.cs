@@ -13,6 +13,9 @@ public readonly record struct InferenceCall(
     string Caller = ""
 )
 {
+    /// <summary>Whether an application chose the version by its number, and would fail without it. The cluster's own calls also use numbers.</summary>
+    public bool NamesVersion { get; init; }
+
     /// <summary>Whether the rows were joined with their features already, so that a missing feature value must stay missing.</summary>
     public bool IsJoined { get; init; }
 

@@ -68,6 +68,8 @@ internal sealed class PredictionStream(
             else
                 table = table with { Reading = [StillMonitored, .. table.Reading] };
         }
+        else
+            models.RecordUse(route);
 
         var inputs = new TableInputs(rowInputs);
         IRowFormat format = WantsLines(context.Request)

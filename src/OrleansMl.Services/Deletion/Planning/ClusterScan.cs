@@ -21,6 +21,9 @@ internal sealed class ClusterScan(
 
     public CancellationToken Token => cancellationToken;
 
+    /// <summary>The resources that earlier plans of this operation delete, and whether they purge them. Later plans take that as done.</summary>
+    public Dictionary<ResourceRef, bool> Planned { get; } = [];
+
     public async Task<T> OnceAsync<T>(string key, Func<Task<T>> read)
     {
         if (!_cached.TryGetValue((typeof(T), key), out var value))

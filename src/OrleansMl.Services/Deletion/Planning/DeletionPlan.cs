@@ -15,6 +15,9 @@ internal sealed class DeletionPlan(ResourceRef root)
         (ResourceDescription Description, ResourceRef? Parent)
     > Items { get; } = [];
 
+    /// <summary>Why belongings are left behind.</summary>
+    public HashSet<string> Notes { get; } = [];
+
     public ResourceRef Root => root;
 
     public ResourceDescription Description => Items[root].Description;

@@ -32,6 +32,12 @@ internal sealed class DeletionPlanner(
         var plan = new DeletionPlan(resource);
         await AddAsync(plan, resource, description, parent: null, scan);
 
+        foreach (var (owner, item) in plan.Items.ToList())
+        {
+            foreach (var belonging in item.Description.Belongings)
+                await AddUnlessSharedAsync(plan, belonging, owner, scan);
+        }
+
         // Attachments come last, when it is known which of their dependents are deleted too. The list grows meanwhile.
         for (var index = 0; index < plan.Items.Count; index++)
         {
@@ -49,6 +55,40 @@ internal sealed class DeletionPlanner(
         }
 
         return plan;
+    }
+
+    private async Task AddUnlessSharedAsync(
+        DeletionPlan plan,
+        ResourceRef resource,
+        ResourceRef owner,
+        ClusterScan scan
+    )
+    {
+        if (
+            plan.Items.ContainsKey(resource)
+            || await DescribeAsync(resource, scan) is not { } description
+        )
+            return;
+
+        var first = plan.Items.Count;
+        await AddAsync(plan, resource, description, owner, scan);
+
+        // Running work ends by itself, so it is a reason to wait or to force, and not to leave the resource behind.
+        var isShared = plan
+            .Items.Values.Skip(first)
+            .SelectMany(item => item.Description.Dependents)
+            .Any(each =>
+                each.IsBlocking
+                && plan.Survives(each)
+                && each.Resource?.Kind
+                    is not (DeletionKinds.Run or DeletionKinds.Task or DeletionKinds.Job)
+            );
+        if (!isShared)
+            return;
+
+        while (plan.Items.Count > first)
+            plan.Items.RemoveAt(plan.Items.Count - 1);
+        plan.Notes.Add($"The {resource} is kept, because it is pinned or something else uses it.");
     }
 
     private async Task AddAsync(
@@ -69,7 +109,10 @@ internal sealed class DeletionPlanner(
 
     private async Task<ResourceDescription?> DescribeAsync(ResourceRef resource, ClusterScan scan)
     {
-        if (await RuleOf(resource).DescribeAsync(resource, scan) is not { } description)
+        if (
+            scan.Planned.ContainsKey(resource)
+            || await RuleOf(resource).DescribeAsync(resource, scan) is not { } description
+        )
             return null;
 
         var whole = resource.Whole();
@@ -80,9 +123,19 @@ internal sealed class DeletionPlanner(
         {
             Dependents =
             [
-                .. description.Dependents,
+                .. description.Dependents.Where(Remains),
                 .. pins.Select(pin => new Dependent($"the pin on {pin.Resource}")),
             ],
         };
+
+        // What is in the trash still needs its models and data for a restore.
+        bool Remains(Dependent dependent) =>
+            dependent.Resource is null
+            || !scan.Planned.TryGetValue(dependent.Resource, out var isPurged)
+            || (
+                !isPurged
+                && dependent.Resource.Kind is DeletionKinds.Model
+                && resource.Kind is DeletionKinds.Model or DeletionKinds.Dataset
+            );
     }
 }

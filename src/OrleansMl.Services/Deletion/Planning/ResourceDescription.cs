@@ -8,6 +8,9 @@ internal sealed record ResourceDescription
     /// <summary>What is always deleted with the resource, in the order of deletion.</summary>
     public IReadOnlyList<ResourceRef> Parts { get; init; } = [];
 
+    /// <summary>What holds the resource's data. It is deleted after the parts, unless it is pinned or another resource needs it.</summary>
+    public IReadOnlyList<ResourceRef> Belongings { get; init; } = [];
+
     /// <summary>What is deleted with the resource unless something else depends on it, such as a version's training run.</summary>
     public IReadOnlyList<ResourceRef> Attachments { get; init; } = [];
 

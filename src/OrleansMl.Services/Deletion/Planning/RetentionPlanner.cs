@@ -24,7 +24,7 @@ internal sealed class RetentionPlanner(
     ];
 
     /// <summary>Lists the expired resources of a kind with the policies that apply to them, oldest first.</summary>
-    /// <param name="proposed">A policy that replaces the stored one, or removes it. The list then has only what this affects.</param>
+    /// <param name="proposed">A policy that replaces the stored one, or removes it.</param>
     public async Task<List<(ResourceRef Resource, RetentionSetting Setting)>> FindExpiredAsync(
         string kind,
         ClusterScan scan,
@@ -59,10 +59,6 @@ internal sealed class RetentionPlanner(
             )
             let setting = SettingOf(series.First())
             where setting is not null
-            where
-                proposed is null
-                || proposed.Resource == setting.Resource
-                || proposed.Resource == series.First().Scope
             from each in SelectExpired(series, setting.Policy!)
             where !pinned.Contains(each.Resource)
             select (each, setting),

@@ -106,8 +106,8 @@ internal sealed class DatasetRule(
                 .. description.Dependents,
             ],
 
-            // A model in the trash needs its data again when it is restored. Versions after the latest are blocked and await a decision.
-            IsRetained = holds.Count > 0 || version >= dataset.LatestVersion || hasSkippedRows,
+            // Versions after the latest are blocked and await a decision.
+            IsRetained = version >= dataset.LatestVersion || hasSkippedRows,
             Notes =
                 hasSkippedRows
                     ?
@@ -199,8 +199,13 @@ internal sealed class DatasetRule(
             var isTrashed =
                 holder is { Kind: DeletionKinds.Model }
                 && await trash.FindAsync(holder, scan.Token) is not null;
+
+            // A model in the trash needs its data again when it is restored.
             dependents.Add(
                 new(isTrashed ? $"{hold.Holder} (in the trash)" : hold.Holder, holder, !isTrashed)
+                {
+                    Retains = true,
+                }
             );
         }
 
@@ -220,6 +225,10 @@ internal sealed class DatasetRule(
                 step.Operation == "join"
                 && (await GetAsync(derived, scan))?.Holds.Any(hold =>
                     hold.Version == derived.Version()
+                    && !(
+                        ResourceRefs.OfHolder(hold.Holder) is { } holder
+                        && scan.Planned.GetValueOrDefault(holder)
+                    )
                 ) == true;
             dependents.Add(new(derived) { IsBlocking = false, Retains = isTrainingSet });
         }

@@ -5,11 +5,13 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Publishing;
+using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Work;
@@ -27,11 +29,24 @@ internal sealed class ModelCleanup(
     IResourceRows rows,
     ITrackedFiles files,
     ITrackingStore tracking,
-    ILoggedModelStore loggedModels
+    ILoggedModelStore loggedModels,
+    IConsumerGroups groups,
+    CalledVersions called
 )
 {
     public const string TrafficNote =
         "A forced deletion removes the split, canary, bandit and shadow of the traffic policy. A restore does not bring them back.";
+
+    public const string LearnersNote =
+        "Purging the model also deletes the learners that correct it.";
+
+    public async Task<IEnumerable<GroupId>> ListLearnersAsync(
+        string model,
+        CancellationToken cancellationToken
+    ) =>
+        from each in await groups.ListAsync(topic: null, cancellationToken)
+        where each.Learner?.Model == model
+        select new GroupId(each.Topic, each.Group);
 
     /// <summary>Ends the experiment that sends requests to a version.</summary>
     public async Task StopTrafficAsync(
@@ -77,6 +92,7 @@ internal sealed class ModelCleanup(
         );
         await PurgeAsync<IModelWatchGrain>(version.Name, version.Version, cancellationToken);
         await PurgeAsync<IModelResidencyGrain>(version.Name, version.Version, cancellationToken);
+        await called.ForgetAsync(version, cancellationToken);
 
         // A loaded version keeps its file from being collected.
         await push.SendUnloadedAsync(version);
@@ -87,9 +103,12 @@ internal sealed class ModelCleanup(
         });
     }
 
-    /// <summary>Removes the policies and history of a model that has no versions left.</summary>
+    /// <summary>Removes the policies, learners and history of a model that has no versions left.</summary>
     public async Task PurgeModelAsync(string model, CancellationToken cancellationToken)
     {
+        foreach (var learner in await ListLearnersAsync(model, cancellationToken))
+            await groups.DeleteAsync(learner, cancellationToken);
+
         await PurgeAsync<IModelGrain>(model, version: null, cancellationToken);
         await PurgeAsync<IModelServingGrain>(model, version: null, cancellationToken);
         await PurgeAsync<IModelTrafficGrain>(model, version: null, cancellationToken);

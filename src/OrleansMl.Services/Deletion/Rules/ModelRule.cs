@@ -8,6 +8,7 @@ using OrleansMl.Core.Registry;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Publishing;
+using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Deletion.Rules;
@@ -20,7 +21,9 @@ internal sealed class ModelRule(
     IResourceRows rows,
     Derivations derivations,
     LineageStubs stubs,
-    ModelCleanup cleanup
+    ModelCleanup cleanup,
+    ModelBelongings belongings,
+    CalledVersions called
 ) : GrainRule<IModelGrain>(DeletionKinds.Model, grains)
 {
     // A model that an MLflow client created has no catalog row until it has a version.
@@ -74,9 +77,17 @@ internal sealed class ModelRule(
             GrainOf(resource).GetAsync(scan.Token)
         );
         if (resource.Version() is { } version)
-            return model?.HasVersion(version) == true
-                ? await DescribeVersionAsync(resource, model, version, scan)
-                : null;
+        {
+            if (model?.HasVersion(version) != true)
+                return null;
+
+            // A model ends with its last version.
+            var description = await DescribeVersionAsync(resource, model, version, scan);
+            return model.Versions().All(each => each == version)
+                ? await WithBelongingsAsync(description, model.Name, scan)
+                : description;
+        }
+
         if (model is null)
             return await registry.FindAsync(resource.Name, scan.Token) is null ? null : new();
 
@@ -84,7 +95,7 @@ internal sealed class ModelRule(
         var runs = (await scan.ReadAsync<TrainingRunSummary>(CatalogKinds.TrainingRun)).Where(run =>
             run.Model == model.Name && !model.HasVersion(run.Version?.Version ?? 0)
         );
-        return new()
+        var whole = new ResourceDescription
         {
             Parts =
             [
@@ -100,6 +111,7 @@ internal sealed class ModelRule(
                 ? [ModelCleanup.TrafficNote]
                 : [],
         };
+        return await WithBelongingsAsync(whole, model.Name, scan);
     }
 
     public override Task<bool> IsReplacedAsync(ResourceRef resource, ClusterScan scan) =>
@@ -165,6 +177,25 @@ internal sealed class ModelRule(
             await cleanup.PurgeModelAsync(name, cancellationToken);
     }
 
+    // The flow goes first, so that no cycle starts for a model that is half deleted.
+    private async Task<ResourceDescription> WithBelongingsAsync(
+        ResourceDescription description,
+        string model,
+        ClusterScan scan
+    ) =>
+        description with
+        {
+            Parts = [.. await belongings.ListFlowAsync(model, scan), .. description.Parts],
+            Belongings = await belongings.ListDataAsync(model, scan),
+            Notes =
+            [
+                .. description.Notes,
+                .. (await cleanup.ListLearnersAsync(model, scan.Token))
+                    .Take(1)
+                    .Select(_ => ModelCleanup.LearnersNote),
+            ],
+        };
+
     private async Task<ResourceDescription> DescribeVersionAsync(
         ResourceRef resource,
         ModelSnapshot model,
@@ -194,6 +225,16 @@ internal sealed class ModelRule(
             dependents.Add(new($"the traffic policy of '{model.Name}'"));
             notes.Add(ModelCleanup.TrafficNote);
         }
+
+        // Like calls that name no version, these do not prevent the deletion of the whole model.
+        if (
+            (
+                await scan.OnceAsync($"calls {model.Name}", () =>
+                    called.ListRecentAsync(model.Name, scan.Token)
+                )
+            ).Contains(resource.Name)
+        )
+            dependents.Add(new($"recent calls of {resource.Name} by its number", resource.Whole()));
 
         if (model.RowClasses?.Earlier.Any(each => each.Version == version) == true)
             notes.Add(

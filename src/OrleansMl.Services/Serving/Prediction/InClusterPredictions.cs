@@ -65,6 +65,9 @@ public sealed class InClusterPredictions(ModelPredictor models, ModelSignatures 
                 $"The request's routing key has {call.Key.Length} characters, but the limit is {MaxKeyLength}."
             );
 
-        return models.RouteAsync(call, cancellationToken);
+        return models.RouteAsync(
+            call.Reference is [>= '0' and <= '9', ..] ? call with { NamesVersion = true } : call,
+            cancellationToken
+        );
     }
 }

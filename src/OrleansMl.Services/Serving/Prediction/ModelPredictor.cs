@@ -34,7 +34,8 @@ public sealed class ModelPredictor(
     ModelSignatures? signatures = null,
     Lazy<IInputFeatures>? features = null,
     Lazy<SeriesHistories>? histories = null,
-    PredictionMetrics? metrics = null
+    PredictionMetrics? metrics = null,
+    CalledVersions? called = null
 )
 {
     private readonly IInferenceObserver[] _observers = [.. observers];
@@ -65,6 +66,7 @@ public sealed class ModelPredictor(
         CancellationToken cancellationToken
     )
     {
+        RecordUse(route);
         using var span = PredictionTraces.IsOn ? PredictionTraces.Begin(route) : null;
         var timing =
             metrics is { IsOn: true } && route.Call is { IsUnmonitored: false, IsNested: false }
@@ -110,6 +112,13 @@ public sealed class ModelPredictor(
         InferenceRequest request,
         CancellationToken cancellationToken
     ) => await PredictAsync(await RouteAsync(call, cancellationToken), request, cancellationToken);
+
+    /// <summary>Keeps the routed version from being deleted, if the caller chose it by its number.</summary>
+    public void RecordUse(in InferenceRoute route)
+    {
+        if (route.Call is { NamesVersion: true, IsUnmonitored: false })
+            called?.Record(route.Version);
+    }
 
     /// <summary>Counts a request that was found invalid before it reached <see cref="PredictAsync(InferenceRoute, InferenceRequest, CancellationToken)"/>.</summary>
     public void RecordRejection(in InferenceRoute route, InvalidInputException error)

@@ -9,13 +9,22 @@ class DeletionCalls:
     _transport: Transport
 
     def delete(
-        self, kind: str, name: str, *, dry_run: bool = False, force: bool = False, purge: bool = False
+        self,
+        kind: str,
+        name: str,
+        *,
+        dry_run: bool = False,
+        force: bool = False,
+        purge: bool = False,
+        confirm: str | None = None,
     ) -> Deletion:
         """Moves a resource to the trash, for example `delete("model", "churn@3")`. The kinds are the nouns of `oml`.
 
         A resource in use raises `ConflictError` unless `force` is set. `purge` deletes it permanently.
+        With a dry run's `confirmation` as `confirm`, it raises `ConflictError` if it would delete anything else.
         """
-        raw = self._transport.send("DELETE", api("resources", kind, name), dryRun=dry_run, force=force, purge=purge)
+        path = api("resources", kind, name)
+        raw = self._transport.send("DELETE", path, dryRun=dry_run, force=force, purge=purge, confirm=confirm)
         return Deletion(raw, "deleted" if raw.get("purgeAt") else "purged")
 
     def list_trash(self) -> pd.DataFrame:
@@ -36,9 +45,10 @@ class DeletionCalls:
         """Restores a resource from the trash, with everything that was deleted with it."""
         return Deletion(self._transport.send("POST", api("trash", kind, name, "restore")), "restored")
 
-    def purge(self, kind: str, name: str) -> Deletion:
-        """Permanently deletes a resource that is in the trash."""
-        return Deletion(self._transport.send("DELETE", api("trash", kind, name)), "purged")
+    def purge(self, kind: str, name: str, *, dry_run: bool = False, confirm: str | None = None) -> Deletion:
+        """Permanently deletes a resource that is in the trash. `dry_run` and `confirm` are as in `delete`."""
+        raw = self._transport.send("DELETE", api("trash", kind, name), dryRun=dry_run or None, confirm=confirm)
+        return Deletion(raw, "purged")
 
     def set_retention(
         self, kind: str, name: str, *, keep_last: int | None = None, keep_days: float | None = None, purge: bool = False
@@ -63,9 +73,10 @@ class DeletionCalls:
         table = pd.DataFrame(rows, columns=["kind", "name", "pinned", "keepLast", "keepDays", "purge"])
         return table.rename(columns={"keepLast": "keep_last", "keepDays": "keep_days"})
 
-    def apply_retention(self, *, dry_run: bool = False) -> Deletion:
-        """Applies the retention policies now. The cluster also does this periodically."""
-        return Deletion(self._transport.send("POST", api("retention", "apply"), dryRun=dry_run), "deleted")
+    def apply_retention(self, *, dry_run: bool = False, confirm: str | None = None) -> Deletion:
+        """Applies the retention policies now, as the cluster does periodically. `confirm` is as in `delete`."""
+        raw = self._transport.send("POST", api("retention", "apply"), dryRun=dry_run, confirm=confirm)
+        return Deletion(raw, "deleted")
 
     def pin(self, kind: str, name: str) -> None:
         """Protects a resource from retention policies and from deletion without `force`."""

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Operations;
+using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using static OrleansMl.Grains.Tests.Scoring.Schedules.ScheduledCluster;
@@ -251,7 +252,7 @@ public sealed class BatchScheduleGrainTests
         cluster.Cluster.Faults.Down = false;
         var started = await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
         await cluster.EndAsync(First);
-        await cluster.Cluster.Dataset("people").DeleteAsync(null, GrainCluster.Cancel);
+        await cluster.Cluster.Dataset("people").PruneAsync(null);
         var failed = await cluster.AdvanceAsync(Ten);
 
         Assert.Equal((FiringOutcome.Starting, 1), (trying.Pending!.Outcome, trying.Pending.Tries));
@@ -340,7 +341,7 @@ public sealed class BatchScheduleGrainTests
             cluster.SetAsync(Spec with { Cron = "*/9 * * * *" })
         );
         await cluster.SetAsync(Spec with { Cron = "0 * * * *" });
-        await cluster.Grain.DeleteAsync(GrainCluster.Cancel);
+        await cluster.Grain.TrashAndPurgeAsync();
         await cluster
             .Cluster.Grains.GetGrain<IBatchScheduleGrain>("other")
             .SetAsync(Spec, null, GrainCluster.Cancel);
@@ -351,8 +352,8 @@ public sealed class BatchScheduleGrainTests
     {
         await using var cluster = await StartAsync();
         await cluster.SetAsync(Spec);
-        await cluster.Grain.DeleteAsync(GrainCluster.Cancel);
-        await cluster.Grain.DeleteAsync(GrainCluster.Cancel);
+        await cluster.Grain.TrashAndPurgeAsync();
+        await cluster.Grain.TrashAndPurgeAsync();
         cluster.Cluster.Time.Advance(Ten);
 
         await cluster.RemindAsync();

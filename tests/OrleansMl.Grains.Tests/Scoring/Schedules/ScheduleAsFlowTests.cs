@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Operations;
+using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
 using static OrleansMl.Grains.Tests.Scoring.Schedules.ScheduledCluster;
 
@@ -79,7 +80,7 @@ public sealed class ScheduleAsFlowTests
             expected: 0,
             GrainCluster.Cancel
         );
-        await flow.DeleteAsync(GrainCluster.Cancel);
+        await flow.TrashAndPurgeAsync();
         var schedule = await cluster.AdvanceAsync(TimeSpan.FromMinutes(10));
 
         Assert.Equal([schedule.Job!], await cluster.JobsAsync());

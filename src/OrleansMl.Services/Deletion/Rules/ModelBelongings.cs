@@ -1,0 +1,94 @@
+using System.Text.RegularExpressions;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Datasets.Origins;
+using OrleansMl.Core.Flows;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Training.Tasks.Recommendations;
+using OrleansMl.Services.Deletion.Planning;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Services.Deletion.Rules;
+
+/// <summary>
+/// Finds the resources that were created for a model and named after it, which a later model of that name would take over. A user's
+/// resource can have such a name too, so its content decides.
+/// </summary>
+internal sealed partial class ModelBelongings(IGrainFactory grains)
+{
+    /// <summary>Lists the flow of continuous training and its runs.</summary>
+    public async Task<List<ResourceRef>> ListFlowAsync(string model, ClusterScan scan)
+    {
+        var name = RetrainingNames.Flow(model);
+        var flow = await grains.GetGrain<IFlowGrain>(name).GetAsync(scan.Token);
+        if (
+            !RetrainingFlow.HasStep(flow, RetrainingFlow.Collect)
+            && !RetrainingFlow.HasStep(flow, RetrainingFlow.LearnEvents)
+        )
+            return [];
+
+        return
+        [
+            new(DeletionKinds.Flow, name),
+            .. from task in await scan.ReadAsync<WorkSummary>(CatalogKinds.Work)
+            where task.Kind == FlowRunDocument.Kind && task.Subject == name
+            select new ResourceRef(DeletionKinds.Task, task.Id),
+        ];
+    }
+
+    /// <summary>Lists the views, datasets and topics, each before what it reads.</summary>
+    public async Task<List<ResourceRef>> ListDataAsync(string model, ClusterScan scan)
+    {
+        List<ResourceRef> views = [];
+        List<ResourceRef> sources = [];
+        foreach (var view in await scan.ReadAsync<FeatureViewSummary>(CatalogKinds.FeatureView))
+        {
+            if (HistoryView.FindModel(view.Name, view.Description) == model)
+                views.Add(new(DeletionKinds.FeatureView, view.Name));
+            else if (
+                view.Source.Split(' ') is [_, var source]
+                && IsWindowsName(view.Name, model, "windows")
+                && IsWindowsName(source, model, "events")
+            )
+            {
+                views.Add(new(DeletionKinds.FeatureView, view.Name));
+                sources.AddRange(
+                    new(DeletionKinds.Dataset, source),
+                    new(DeletionKinds.Topic, source)
+                );
+            }
+        }
+
+        foreach (var name in OwnedNames.Of(ResourceKind.Dataset, model))
+        {
+            var source = (await grains.GetGrain<IDatasetGrain>(name).GetAsync(scan.Token))
+                ?.Latest
+                ?.Source;
+            if (
+                source == DatasetSources.Outcomes + model
+                || source == DatasetSources.Requests + model
+            )
+                sources.Add(new(DeletionKinds.Dataset, name));
+        }
+
+        return [.. views, .. sources.Distinct()];
+    }
+
+    // The typed API gives these names to the history of a model's windows.
+    private static bool IsWindowsName(string name, string model, string part) =>
+        WindowsName().Match(name) is { Success: true } match
+        && match.Groups["model"].Value == model
+        && match.Groups["part"].Value == part;
+
+    [GeneratedRegex(
+        "^(?<model>.+)-(?<part>windows|events)-[0-9a-f]{8}$",
+        RegexOptions.ExplicitCapture,
+        5_000
+    )]
+    private static partial Regex WindowsName();
+}
