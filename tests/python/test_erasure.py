@@ -73,12 +73,12 @@ def test_an_erased_customer_is_nowhere_in_storage_even_after_a_crash(storage, st
     predictions = client.predict("churn", others)
     # While these requests are being logged, the pending commit's statistics are one more place for the dry run to find.
     wait_until(lambda: count_logged_requests(silo) >= logged + len(others))
-    planned = client.erase("customer", PLANTED, dry_run=True)
+    planned = client.erase("customer", PLANTED, match="everywhere", dry_run=True)
     assert remaining(planned) == LEFT_TO_OPERATOR, planned
     assert all(find(trace, folder, dump) for trace in traces)
     assert list(silo.data.glob("embeddings/*/*"))
 
-    call(silo, "POST", "erasures", {"id": "ticket", "columns": ["customer"], "values": [PLANTED]})
+    call(silo, "POST", "erasures", {"id": "ticket", "columns": ["customer"], "values": [PLANTED], "match": "everywhere"})
     wait_until(lambda: "erasedAt" in call(silo, "GET", "datasets/joined/versions/1"))
     os.kill(silo.process_id, signal.SIGKILL)
     silo = start_silo(settings, folder / "data", key=silo.key)

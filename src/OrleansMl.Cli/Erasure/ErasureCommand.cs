@@ -55,7 +55,7 @@ internal static class ErasureCommand
         );
         var match = command.Option<ErasureMatch>(
             "--match WHERE",
-            "Where to look: columns, everywhere, or auto (default), which looks everywhere only for distinctive values."
+            "Where to erase: columns, everywhere, or auto (default), which erases email addresses everywhere, and lists the other matches of distinctive values."
         );
         var id = command.Option<string?>(
             "--id ID",
@@ -107,7 +107,7 @@ internal static class ErasureCommand
     {
         var command = new Command(
             "apply",
-            "Apply an erasure again, or apply exported erasures to a restored backup."
+            "Apply an erasure again and update its receipt, or apply exported erasures to a restored backup."
         ).Examples(
             "oml erasure apply ticket-481 --retrain --delete-models",
             "oml erasure apply --file erasures.json"
@@ -118,6 +118,10 @@ internal static class ErasureCommand
             arity: ArgumentArity.ZeroOrOne
         );
         var file = command.Option<string?>("--file FILE", "A file from 'oml erasure export'.");
+        var match = command.Option<ErasureMatch>(
+            "--match WHERE",
+            "With everywhere, also erase the matches outside the named columns that the receipt lists."
+        );
         var options = AddOptions(command);
 
         return command.Runs(async session =>
@@ -126,7 +130,16 @@ internal static class ErasureCommand
             foreach (
                 var record in await FindRecordsAsync(session, session.Get(id), session.Get(file))
             )
-                receipts.Add(await EraseAsync(session, options(session) with { Record = record }));
+                receipts.Add(
+                    await EraseAsync(
+                        session,
+                        options(session) with
+                        {
+                            Record = record,
+                            Match = session.Get(match),
+                        }
+                    )
+                );
 
             session.Result(receipts, () =>
                 receipts.ForEach(receipt => ErasureText.Show(session, receipt))
@@ -158,14 +171,17 @@ internal static class ErasureCommand
 
     private static Command Show()
     {
-        var command = new Command("show", "Show an erasure's receipt.").Examples(
-            "oml erasure show ticket-481"
-        );
+        var command = new Command(
+            "show",
+            "Show an erasure's receipt. Exits with 1 unless it is complete."
+        ).Examples("oml erasure show ticket-481");
         var id = command.Argument<string>("ERASURE", "The erasure's ID.");
-        return command.Shows(
-            session => session.Client.Erasures.GetAsync(session.Get(id), session.Stopping),
-            ErasureText.Show
-        );
+        return command.Runs(async session =>
+        {
+            var receipt = await session.Client.Erasures.GetAsync(session.Get(id), session.Stopping);
+            session.Result(receipt, () => ErasureText.Show(session, receipt));
+            return ExitCodeOf([receipt]);
+        });
     }
 
     private static Command Export()
@@ -231,6 +247,10 @@ internal static class ErasureCommand
             "--retired-silo NAME",
             "A stopped silo that will not return, so that the erasure does not wait for it. Repeatable."
         );
+        var unrelated = command.Option<string[]>(
+            "--unrelated NAME",
+            "A resource that the receipt lists, but whose matches are not the person's. Repeatable."
+        );
         return session =>
             new()
             {
@@ -238,6 +258,7 @@ internal static class ErasureCommand
                 Retrain = session.Get(retrain),
                 DeleteModels = session.Get(delete),
                 RetiredSilos = session.Get(retired) is [_, ..] silos ? silos : null,
+                Unrelated = session.Get(unrelated) is [_, ..] names ? names : null,
             };
     }
 

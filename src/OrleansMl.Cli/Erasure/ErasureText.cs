@@ -57,6 +57,7 @@ internal static class ErasureText
                 $"incomplete: to replace the models, run: oml erasure apply {receipt.Id} --retrain --delete-models",
             _ when receipt.Remaining.All(place => place.Kind is "silo") =>
                 $"incomplete until the stopped silos return; then see: oml erasure show {receipt.Id}",
-            _ => $"incomplete: resolve what remains, then run: oml erasure apply {receipt.Id}",
+            _ =>
+                $"incomplete: resolve what remains, or name what is not the person's with --unrelated, and run: oml erasure apply {receipt.Id}",
         };
 }

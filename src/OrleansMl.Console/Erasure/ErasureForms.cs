@@ -35,6 +35,11 @@ internal static class ErasureForms
             IsAdvanced = true,
             Hint = "One name per line. Wipe their disks yourself.",
         },
+        new("unrelated", "Listed resources that are not the person's", FormFieldKind.Lines)
+        {
+            IsAdvanced = true,
+            Hint = "One name per line, such as a table of products that have the same ID.",
+        },
     ];
 
     private static readonly FormField[] Subject =
@@ -49,12 +54,12 @@ internal static class ErasureForms
             IsRequired = true,
             Hint = "One per line. The cluster stores only their keyed hashes.",
         },
-        new("match", "Where to look")
+        new("match", "Where to erase")
         {
             IsAdvanced = true,
             Choices =
             [
-                ("auto", "Everywhere for distinctive values, such as email addresses"),
+                ("auto", "Email addresses everywhere, other values in the named columns"),
                 ("columns", "Only in the named columns"),
                 ("everywhere", "Everywhere, also in free text and files"),
             ],
@@ -106,15 +111,31 @@ internal static class ErasureForms
         {
             Description =
                 "The cluster searches again by the stored hashes, so you do not need the values.",
-            Fields = Options,
+            Fields =
+            [
+                new(
+                    "everywhere",
+                    "Also erase the matches outside the named columns",
+                    FormFieldKind.Checkbox
+                ),
+                .. Options,
+            ],
             ReviewButton = Review,
             Plan = input =>
                 Task.FromResult(
                     Plan(
                         context,
                         input,
-                        new() { Record = record },
-                        new ShellCommand("oml erasure apply").Add(id)
+                        new()
+                        {
+                            Record = record,
+                            Match = input.Flag("everywhere")
+                                ? ErasureMatch.Everywhere
+                                : ErasureMatch.Auto,
+                        },
+                        new ShellCommand("oml erasure apply")
+                            .Add(id)
+                            .Option("--match", input.Flag("everywhere") ? "everywhere" : null)
                     )
                 ),
         };
@@ -144,12 +165,14 @@ internal static class ErasureForms
             Retrain = input.Flag("retrain"),
             DeleteModels = input.Flag("delete-models"),
             RetiredSilos = input.Items("retired-silo") is [_, ..] silos ? silos : null,
+            Unrelated = input.Items("unrelated") is [_, ..] names ? names : null,
         };
         ErasureChecks.Check(request);
         command
             .Flag("--retrain", request.Retrain)
             .Flag("--delete-models", request.DeleteModels)
-            .Repeat("--retired-silo", request.RetiredSilos);
+            .Repeat("--retired-silo", request.RetiredSilos)
+            .Repeat("--unrelated", request.Unrelated);
         return new(command, async () =>
             input.Redirect($"erasures/{(await SubmitAsync(context, request)).Id}")
         )

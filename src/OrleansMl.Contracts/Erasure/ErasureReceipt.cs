@@ -1,9 +1,12 @@
 namespace OrleansMl.Contracts.Erasure;
 
-/// <summary>The outcome of an erasure. The lists are empty until its task has succeeded. A receipt contains no erased value.</summary>
+/// <summary>
+/// The outcome of an erasure, over all the times that it was applied. The lists are empty until its task has succeeded. A receipt contains
+/// no erased value.
+/// </summary>
 public sealed record ErasureReceipt
 {
-    /// <summary>The ID of the erasure and its task.</summary>
+    /// <summary>The ID of the erasure; until a task has succeeded, the ID of that task.</summary>
     public required string Id { get; init; }
 
     /// <summary>The ID of the <see cref="ErasureRecord"/> that was applied.</summary>
@@ -24,7 +27,7 @@ public sealed record ErasureReceipt
     /// <summary>When the erasure was requested.</summary>
     public DateTimeOffset RequestedAt { get; init; }
 
-    /// <summary>When the task succeeded; null while it runs, or if it failed or was cancelled.</summary>
+    /// <summary>When the latest task succeeded; null while it runs, or if it failed or was cancelled.</summary>
     public DateTimeOffset? FinishedAt { get; init; }
 
     /// <summary>

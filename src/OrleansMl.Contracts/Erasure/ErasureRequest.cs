@@ -6,10 +6,10 @@ public sealed record ErasureRequest
     /// <summary>The maximum number of values in one request.</summary>
     public const int MaxValues = 1_000;
 
-    /// <summary>The ID of the erasure and its task. Repeating a request with the same ID returns the same erasure.</summary>
+    /// <summary>The ID of the erasure and its task; with a <see cref="Record"/>, only of the task. Repeating a request with the same ID returns the same erasure.</summary>
     public string? Id { get; init; }
 
-    /// <summary>The names under which tables and events store the identifier, such as <c>customer_id</c>. Letter case is ignored.</summary>
+    /// <summary>The names under which tables and events store the identifier, such as <c>customer_id</c>. Letter case and separators are ignored.</summary>
     public IReadOnlyList<string> Columns { get; init; } = [];
 
     /// <summary>The identifiers to erase. The cluster stores only their keyed hashes.</summary>
@@ -18,10 +18,13 @@ public sealed record ErasureRequest
     /// <summary>The project to search. Null searches all projects, which only a cluster administrator may do.</summary>
     public string? Project { get; init; }
 
-    /// <summary>Whether the values are also matched outside the named columns.</summary>
+    /// <summary>
+    /// Whether the values are also matched outside the named columns. With a <see cref="Record"/>, <see cref="ErasureMatch.Everywhere"/>
+    /// erases the matches that its receipt lists as remaining.
+    /// </summary>
     public ErasureMatch Match { get; init; }
 
-    /// <summary>An earlier erasure to apply again. It takes the place of the columns, the values and the project.</summary>
+    /// <summary>An earlier erasure to apply again, which updates its receipt. It takes the place of the columns, the values and the project.</summary>
     public ErasureRecord? Record { get; init; }
 
     /// <summary>Whether to list what would be erased, without changing anything.</summary>
@@ -37,4 +40,10 @@ public sealed record ErasureRequest
     /// The stopped silos that will not return, at most 1,000. Any other stopped silo keeps the erasure incomplete until it is started again.
     /// </summary>
     public IReadOnlyList<string>? RetiredSilos { get; init; }
+
+    /// <summary>
+    /// The resources whose doubtful matches are not the person's, at most 1,000, by their names in <see cref="ErasureReceipt.Remaining"/>.
+    /// A version stands for all versions. The matches stay, and the receipt says that they were declared unrelated.
+    /// </summary>
+    public IReadOnlyList<string>? Unrelated { get; init; }
 }

@@ -7,7 +7,10 @@ using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Erasure;
 
-/// <summary>Recognizes erased values by their hashes, in cells and as whole words inside text and binary data. Thread-safe.</summary>
+/// <summary>
+/// Recognizes erased values by their hashes, in cells and as whole words inside text and binary data. Outside the named columns, it
+/// matches only the values that are erased everywhere, because a product may have a customer's ID. Thread-safe.
+/// </summary>
 public sealed partial class ErasedValues
 {
     /// <summary>Replaces a value inside text. It needs no quoting in JSON, YAML or CSV.</summary>
@@ -21,10 +24,22 @@ public sealed partial class ErasedValues
     private readonly (ValueHasher Hasher, ILookup<int, Entry> Entries)[] _keys;
     private readonly HashSet<string> _columns;
     private readonly int[] _lengths;
+    private readonly bool _matchesAll;
 
     /// <summary>Creates a matcher for the values of some erasures.</summary>
     public ErasedValues(IReadOnlyCollection<ErasureRecord> records)
+        : this(records, matchesAll: false) { }
+
+    private ErasedValues(IReadOnlyCollection<ErasureRecord> records, bool matchesAll)
     {
+        _matchesAll = matchesAll;
+        Everywhere =
+            !matchesAll
+            && records
+                .SelectMany(record => record.Hashes)
+                .Any(hash => hash is { SearchLength: > 0, IsErasedEverywhere: false })
+                ? new(records, matchesAll: true)
+                : this;
         _keys =
         [
             .. records
@@ -46,7 +61,7 @@ public sealed partial class ErasedValues
         );
         _columns = records
             .SelectMany(record => record.Columns)
-            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+            .ToHashSet(ColumnNameComparer.Instance);
         _lengths =
         [
             .. records
@@ -61,12 +76,15 @@ public sealed partial class ErasedValues
     /// <summary>Differs between instances that recognize other values.</summary>
     public string Fingerprint { get; }
 
+    /// <summary>Matches every distinctive value outside the named columns too. It is this instance if that makes no difference.</summary>
+    public ErasedValues Everywhere { get; }
+
     /// <summary>Returns whether an erasure names a column.</summary>
     public bool Names(string column) => _columns.Contains(LookupKeys.ColumnOf(column));
 
     /// <summary>
-    /// Returns whether a cell makes its row one of an erased entity. In a table without the named columns, any column may hold the
-    /// identifier.
+    /// Returns whether a cell makes its row one of an erased entity. In a table without the named columns, any column may hold a value
+    /// that is matched everywhere.
     /// </summary>
     public bool Identifies(
         string? cell,
@@ -171,7 +189,7 @@ public sealed partial class ErasedValues
         {
             if (
                 entry.Names(column)
-                || (entry.Hash.SearchLength > 0 && !tableColumns.Any(entry.Names))
+                || (IsMatchedEverywhere(entry, bytes[..length]) && !tableColumns.Any(entry.Names))
             )
                 return true;
         }
@@ -270,11 +288,15 @@ public sealed partial class ErasedValues
     {
         foreach (var entry in Find(value, buffer))
         {
-            if (entry.Hash.SearchLength > 0 && (column is null || !entry.Names(column)))
+            if (IsMatchedEverywhere(entry, value) && (column is null || !entry.Names(column)))
                 return true;
         }
         return false;
     }
+
+    private bool IsMatchedEverywhere(Entry entry, ReadOnlySpan<byte> value) =>
+        entry.Hash.SearchLength > 0
+        && (_matchesAll || entry.Hash.IsErasedEverywhere || IdentifierSpellings.IsEmail(value));
 
     private Entry[] Find(ReadOnlySpan<byte> value, Span<byte> buffer)
     {
@@ -319,6 +341,6 @@ public sealed partial class ErasedValues
     private sealed record Entry(ValueHash Hash, IReadOnlyList<string> Columns)
     {
         public bool Names(string column) =>
-            Columns.Contains(LookupKeys.ColumnOf(column), StringComparer.OrdinalIgnoreCase);
+            Columns.Contains(LookupKeys.ColumnOf(column), ColumnNameComparer.Instance);
     }
 }

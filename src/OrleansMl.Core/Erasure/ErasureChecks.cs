@@ -11,22 +11,14 @@ public static class ErasureChecks
     public const int MaxHashes = 200_000;
 
     private const int MaxColumns = 20;
-    private const int MaxRetiredSilos = 1_000;
+    private const int MaxNames = 1_000;
     private const int MaxNameLength = 200;
 
     /// <exception cref="InvalidInputException">The request is invalid.</exception>
     public static void Check(ErasureRequest request)
     {
-        Require(
-            request.RetiredSilos is null
-                || (
-                    request.RetiredSilos.Count <= MaxRetiredSilos
-                    && request.RetiredSilos.All(name =>
-                        name is { Length: > 0 and <= MaxNameLength }
-                    )
-                ),
-            $"retiredSilos: expected at most {MaxRetiredSilos} names of 1 to {MaxNameLength} characters."
-        );
+        CheckNames("retiredSilos", request.RetiredSilos);
+        CheckNames("unrelated", request.Unrelated);
         if (request.Record is { } record)
         {
             Require(
@@ -35,9 +27,9 @@ public static class ErasureChecks
                         Columns: null or [],
                         Values: null or [],
                         Project: null,
-                        Match: ErasureMatch.Auto
+                        Match: ErasureMatch.Auto or ErasureMatch.Everywhere
                     },
-                "record: cannot be combined with columns, values, project or match, because the record determines them."
+                "record: cannot be combined with columns, values, project or the match 'columns', because the record determines them."
             );
             Check(record);
             return;
@@ -100,6 +92,16 @@ public static class ErasureChecks
             $"columns: expected names of 1 to {MaxNameLength} characters."
         );
     }
+
+    private static void CheckNames(string field, IReadOnlyList<string>? names) =>
+        Require(
+            names is null
+                || (
+                    names.Count <= MaxNames
+                    && names.All(name => name is { Length: > 0 and <= MaxNameLength })
+                ),
+            $"{field}: expected at most {MaxNames} names of 1 to {MaxNameLength} characters."
+        );
 
     private static bool IsHex(string? text, int length) =>
         text?.Length == length && text.All(char.IsAsciiHexDigitLower);

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Erasure;
+using OrleansMl.Core.Erasure.Links;
 
 namespace OrleansMl.Core.Erasure;
 
@@ -13,6 +14,19 @@ public sealed record ErasureState(ErasureReceipt Receipt, bool Retrain, bool Del
 {
     /// <summary>The stopped silos that the receipt does not wait for.</summary>
     public IReadOnlyList<string> RetiredSilos { get; init; } = [];
+
+    /// <summary>The resources whose doubtful matches the requester has declared to be someone else's.</summary>
+    public IReadOnlyList<string> Unrelated { get; init; } = [];
+
+    /// <summary>Whether this task also erases the matches outside the named columns that its record only lists.</summary>
+    public bool ErasesEverywhere { get; init; }
+
+    /// <summary>The hashed keys of the erased rows; see <see cref="RowLinks"/>.</summary>
+    public IDictionary<string, int> Links { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>The predictions for erased rows, by scored dataset version and its creation time.</summary>
+    public IDictionary<string, ScoredPositions> Scored { get; init; } =
+        new Dictionary<string, ScoredPositions>();
 
     /// <summary>The silos whose caches and unreferenced files are gone. Any other silo deletes them when it starts.</summary>
     public IReadOnlyList<string> CleanedSilos { get; init; } = [];

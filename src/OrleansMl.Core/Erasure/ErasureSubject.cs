@@ -41,7 +41,36 @@ public sealed class ErasureSubject
     }
 
     /// <summary>Hashes the value's spellings, and the numbers and dates that it is parsed as.</summary>
-    public IEnumerable<ValueHash> Hash(ValueHasher hasher)
+    public IEnumerable<ValueHash> Hash(ValueHasher hasher) => HashSpellings(hasher).Select(Mark);
+
+    /// <summary>Hashes the value's pseudonyms under one key.</summary>
+    /// <param name="hasher">The erasure's hasher.</param>
+    /// <param name="pseudonyms">The pseudonyms of a project.</param>
+    /// <param name="inAllFormats">Whether to include the formats of an integer that the request does not name.</param>
+    public IEnumerable<ValueHash> HashPseudonyms(
+        ValueHasher hasher,
+        Pseudonymizer pseudonyms,
+        bool inAllFormats
+    )
+    {
+        var spellings = IdentifierSpellings.Of(_value).ToList();
+        if (_typed.Count > 0)
+            spellings.AddRange(".,".Select(mark => IdentifierText.Normalize(_value, mark)));
+        if (inAllFormats)
+            spellings.AddRange([.. spellings.SelectMany(IdentifierSpellings.Formatted)]);
+
+        // The pseudonym of 42 looks distinctive, but customer 42 and order 42 share it.
+        return spellings
+            .Select(spelling =>
+                hasher.Hash(
+                    pseudonyms.Replace(spelling),
+                    IsSearched(spelling) ? ErasureMatch.Everywhere : ErasureMatch.Columns
+                )
+            )
+            .Select(Mark);
+    }
+
+    private IEnumerable<ValueHash> HashSpellings(ValueHasher hasher)
     {
         var spellings = IdentifierSpellings.Of(_value).ToList();
         var inUrls = IsSearched(_value) ? IdentifierSpellings.InUrls(_value) : [];
@@ -65,30 +94,16 @@ public sealed class ErasureSubject
             );
     }
 
-    /// <summary>Hashes the value's pseudonyms under one key.</summary>
-    /// <param name="hasher">The erasure's hasher.</param>
-    /// <param name="pseudonyms">The pseudonyms of a project.</param>
-    /// <param name="inAllFormats">Whether to include the formats of an integer that the request does not name.</param>
-    public IEnumerable<ValueHash> HashPseudonyms(
-        ValueHasher hasher,
-        Pseudonymizer pseudonyms,
-        bool inAllFormats
-    )
-    {
-        var spellings = IdentifierSpellings.Of(_value).ToList();
-        if (_typed.Count > 0)
-            spellings.AddRange(".,".Select(mark => IdentifierText.Normalize(_value, mark)));
-        if (inAllFormats)
-            spellings.AddRange([.. spellings.SelectMany(IdentifierSpellings.Formatted)]);
-
-        // The pseudonym of 42 looks distinctive, but customer 42 and order 42 share it.
-        return spellings.Select(spelling =>
-            hasher.Hash(
-                pseudonyms.Replace(spelling),
-                IsSearched(spelling) ? ErasureMatch.Everywhere : ErasureMatch.Columns
-            )
-        );
-    }
+    private ValueHash Mark(ValueHash hash) =>
+        hash with
+        {
+            IsErasedEverywhere =
+                hash.SearchLength > 0
+                && (
+                    _match is ErasureMatch.Everywhere
+                    || IdentifierSpellings.IsEmail(Encoding.UTF8.GetBytes(_value))
+                ),
+        };
 
     // The integer that 000000000042 is parsed as is not distinctive.
     private bool IsSearched(string spelling) =>

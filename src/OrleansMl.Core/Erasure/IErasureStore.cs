@@ -21,6 +21,12 @@ public interface IErasureStore
     /// <summary>Lists the states of all erasures except dry runs.</summary>
     Task<IReadOnlyList<ErasureState>> ListStatesAsync(CancellationToken cancellationToken);
 
+    /// <summary>Lists the states of the tasks that applied a record, oldest first, except dry runs.</summary>
+    Task<IReadOnlyList<ErasureState>> ListStatesAsync(
+        ErasureRecord record,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Returns the erasure with an ID, or else the newest that applied the record with that ID, or else null.</summary>
     Task<(ErasureRecord Record, ErasureState State)?> FindAsync(
         string id,

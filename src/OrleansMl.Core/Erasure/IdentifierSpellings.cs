@@ -84,6 +84,11 @@ internal static class IdentifierSpellings
     public static bool IsAddress(ReadOnlySpan<byte> value) =>
         value.Contains((byte)'@') || value.IndexOf("%40"u8) >= 0;
 
+    /// <summary>Returns whether a value has a local part and a domain, so that it names one person in any column.</summary>
+    public static bool IsEmail(ReadOnlySpan<byte> value) =>
+        Math.Max(value.IndexOf((byte)'@'), value.IndexOf("%40"u8)) is > 0 and var at
+        && value[at..].Contains((byte)'.');
+
     /// <summary>Decodes an email address, composes its accents and folds its case.</summary>
     public static byte[] FoldAddress(ReadOnlySpan<byte> address)
     {

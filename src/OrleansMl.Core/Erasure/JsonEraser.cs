@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Core.Erasure.Links;
 using OrleansMl.Core.Reports.Robustness;
 
 namespace OrleansMl.Core.Erasure;
@@ -44,6 +45,21 @@ public static class JsonEraser
                 values.Identifies(cell.Text, cell.Field, [], cell.Kind)
                 || values.Redact(cell.Text, cell.Field) != cell.Text
             );
+
+    /// <summary>Returns whose document it is by its named fields; null if it has none.</summary>
+    public static RowOwner? FindOwner(ErasedValues values, JsonElement document)
+    {
+        RowOwner? owner = null;
+        foreach (var (field, text, kind) in Cells(document, ""))
+        {
+            if (string.IsNullOrWhiteSpace(text) || !values.Names(field))
+                continue;
+            if (values.Identifies(text, field, [], kind))
+                return RowOwner.Erased;
+            owner = RowOwner.Other;
+        }
+        return owner;
+    }
 
     /// <summary>Redacts the strings of a JSON document, or else the plain text. Returns the same instance if nothing changes.</summary>
     /// <param name="values">The erased values.</param>

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Erasure.Links;
 using OrleansMl.Core.Labeling;
 
 namespace OrleansMl.Core.Erasure;
@@ -53,6 +54,28 @@ public sealed class RowEraser(ErasedValues values, IReadOnlyList<DatasetColumn> 
             }
         }
         return found;
+    }
+
+    /// <summary>Returns whose each row is.</summary>
+    public RowOwner[] FindOwners(DatasetBatch batch)
+    {
+        var named = schema
+            .Zip(batch.Columns)
+            .Where(pair => IsSearchable(pair.First) && values.Names(pair.First.Name))
+            .ToList();
+        return
+        [
+            .. FindRows(batch)
+                .Select(
+                    (isErased, row) =>
+                        isErased ? RowOwner.Erased
+                        : named.TrueForAll(pair =>
+                            string.IsNullOrWhiteSpace(RowId.TextOf(pair.First, pair.Second, row))
+                        )
+                            ? RowOwner.Unknown
+                        : RowOwner.Other
+                ),
+        ];
     }
 
     /// <inheritdoc/>

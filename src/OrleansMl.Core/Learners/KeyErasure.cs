@@ -1,5 +1,7 @@
-using OrleansMl.Contracts.Serving.Events;
+using System.Globalization;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Events;
 
 namespace OrleansMl.Core.Learners;
 
@@ -9,13 +11,48 @@ public static class KeyErasure
     /// <summary>Returns the field that the keys of a range came from; null if the range does not record it.</summary>
     public static string? KeyFieldOf(string rangeState) => RangeState.Parse(rangeState).KeyField;
 
-    /// <summary>Returns a key's state without the sampled events that concern erased values; null if it has none.</summary>
-    public static byte[]? RemoveSamples(byte[] state, ErasedValues values)
+    /// <summary>Returns whether a key that came from some fields holds an erased value.</summary>
+    public static bool Identifies(ErasedValues values, string key, string fields) =>
+        KeyFields.Parse(fields) is [_, _, ..] names
+            ? names
+                .Zip(KeyFields.ListValues(key))
+                .Any(part => IdentifiesValue(values, part.Second, part.First))
+            : IdentifiesValue(values, key, fields);
+
+    public static LearnedKey Describe(
+        string learner,
+        int partition,
+        string key,
+        string fields,
+        byte[] state
+    )
+    {
+        var stored = KeyState.Read(state);
+        return new(
+            learner,
+            partition,
+            key,
+            fields,
+            stored.Events,
+            stored.Samples.ConvertAll(sample => (sample.Position, sample.Row)),
+            stored.ListRecent().ConvertAll(recent => recent.Position)
+        );
+    }
+
+    /// <summary>Returns a key's state without the samples and the history of some events.</summary>
+    public static byte[] RemoveEvents(byte[] state, IReadOnlySet<long> positions)
     {
         var key = KeyState.Read(state);
-        var removed = key.Samples.RemoveAll(sample =>
-            JsonEraser.Concerns(values, new EventMessage { Id = "", Data = sample.Row })
-        );
-        return removed == 0 ? null : key.ToBytes();
+        key.Remove(positions);
+        return key.ToBytes();
     }
+
+    // A key does not show whether its events held it as a string or as a number.
+    private static bool IdentifiesValue(ErasedValues values, string key, string field) =>
+        values.Identifies(key, field, [])
+        || (
+            long.TryParse(key, CultureInfo.InvariantCulture, out _)
+            && values.Identifies(key, field, [], ColumnKind.Integer)
+        )
+        || values.OccursIn(key);
 }

@@ -18,6 +18,7 @@ internal sealed class KeyState
     private const int MaxSampleBytes = 2_048;
     private const int SampleOverhead = 80;
     private const int DetectorBytes = 6_200;
+    private const double RemovedPosition = -1;
 
     // The flags of a detector's event.
     private const int Anomaly = 1;
@@ -232,6 +233,20 @@ internal sealed class KeyState
         ]);
     }
 
+    /// <summary>Removes the samples and the history of some events. The sums keep what they have learned.</summary>
+    public void Remove(IReadOnlySet<long> positions)
+    {
+        Samples.RemoveAll(sample => positions.Contains(sample.Position));
+        for (var at = 0; at < Math.Min(Events, Capacity) * Width; at += Width)
+        {
+            if (!positions.Contains((long)_recent[at]))
+                continue;
+
+            Array.Clear(_recent, at, Width);
+            _recent[at] = RemovedPosition;
+        }
+    }
+
     /// <summary>Lists the most recent events, in the order in which they were learned.</summary>
     public List<KeyEvent> ListRecent()
     {
@@ -239,6 +254,9 @@ internal sealed class KeyState
         for (var index = Math.Max(0, Events - Capacity); index < Events; index++)
         {
             var values = _recent.AsSpan((int)(index % Capacity) * Width, Width);
+            if (values[0] is RemovedPosition)
+                continue;
+
             events.Add(
                 new()
                 {

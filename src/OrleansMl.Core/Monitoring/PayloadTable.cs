@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Datasets;
@@ -31,6 +32,7 @@ public sealed class PayloadTable
         ArgumentNullException.ThrowIfNull(call);
         ArgumentNullException.ThrowIfNull(policy);
         _policy = policy;
+        Version = call.Version;
         _about =
         [
             PayloadColumn.Text("call_id"),
@@ -52,6 +54,9 @@ public sealed class PayloadTable
                 _tensors.Add((tensor.Name, isOutput, column));
         }
     }
+
+    /// <summary>The version that served the first call.</summary>
+    public ModelVersionId Version { get; }
 
     /// <summary>Rows so far.</summary>
     public int Rows => _splits.Count;

@@ -72,7 +72,7 @@ internal static class ErasureEndpoints
             : $"the values of {receipt.RecordId}";
         AuditTrail.AddDetail(
             context,
-            $"{values}{(request.DryRun ? ", dry run" : "")}{(request.Retrain ? ", retrain" : "")}{(request.DeleteModels ? ", delete models" : "")}",
+            $"{values}{(request.DryRun ? ", dry run" : "")}{(request.Retrain ? ", retrain" : "")}{(request.DeleteModels ? ", delete models" : "")}{(request.Match is ErasureMatch.Everywhere ? ", everywhere" : "")}{(request.Unrelated is [_, ..] names ? $", {names.Count} declared unrelated" : "")}",
             $"erasure/{receipt.Id}"
         );
         context.Response.Headers.Location = $"/api/v1/erasures/{receipt.Id}";
@@ -97,8 +97,13 @@ internal static class ErasureEndpoints
     private static async Task<ErasureReceipt> GetAsync(
         string id,
         [FromServices] IErasureStore store,
+        [FromServices] Erasures erasures,
         HttpContext context
-    ) => (await FindAsync(id, store, context)).State.Receipt;
+    )
+    {
+        var (record, state) = await FindAsync(id, store, context);
+        return await erasures.GetReceiptAsync(id, record, state.Receipt, context.RequestAborted);
+    }
 
     private static async Task<IResult> RevokeAsync(
         string id,

@@ -136,7 +136,9 @@ internal sealed partial class ModelWatchGrain(
                 ) is
                 { } version
             )
-                versions.Add(erased is null ? version : JsonEraser.RedactRecord(erased, version));
+                versions.Add(
+                    erased is null ? version : JsonEraser.RedactRecord(erased.Everywhere, version)
+                );
         }
 
         var now = time.GetUtcNow();

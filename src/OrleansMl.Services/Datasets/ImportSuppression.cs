@@ -29,8 +29,8 @@ public sealed class ImportSuppression(
     {
         result = result with
         {
-            Source = erased.Redact(result.Source),
-            Reading = [.. result.Reading.Select(note => erased.Redact(note))],
+            Source = erased.Everywhere.Redact(result.Source),
+            Reading = [.. result.Reading.Select(note => erased.Everywhere.Redact(note))],
         };
         if (result.ImagePacks is null)
             return result;

@@ -200,7 +200,7 @@ public sealed class ImportWork(
     ) =>
         new()
         {
-            Name = erased?.Redact(file.Name) ?? file.Name,
+            Name = erased?.Everywhere.Redact(file.Name) ?? file.Name,
             Content = content,
             Bytes = new FileInfo(file.Path).Length,
         };

@@ -1,4 +1,6 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Erasure;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
@@ -20,12 +22,22 @@ internal sealed class ErasureAttempt(
 )
 {
     private int _pass;
+    private bool _hasOtherRows;
 
     public ErasureRecord Record => record;
 
     public ErasureState State { get; private set; } = state;
 
     public ErasedValues Values { get; } = new([record]);
+
+    /// <summary>When the first task that applied the record was requested.</summary>
+    public DateTimeOffset FirstRequestedAt { get; set; } = state.Receipt.RequestedAt;
+
+    /// <summary>Whether the record was made in this cluster, and not taken from a file.</summary>
+    public bool IsOwnRecord { get; set; } = record.Id == state.Receipt.Id;
+
+    /// <summary>The names that this task or an earlier one of the record has declared unrelated.</summary>
+    public HashSet<string> Unrelated { get; } = [.. state.Unrelated];
 
     public WorkProgress Progress { get; private set; } = new() { Done = 0 };
 
@@ -40,6 +52,9 @@ internal sealed class ErasureAttempt(
 
     /// <summary>Why erasing a place failed, by its kind and name.</summary>
     public Dictionary<(string, string), string> Failures { get; } = [];
+
+    /// <summary>The doubtful places of the current pass that were declared unrelated.</summary>
+    public List<ErasurePlace> Excused { get; } = [];
 
     /// <summary>The limits of this particular search.</summary>
     public SortedSet<string> OutOfReach { get; } = new(StringComparer.Ordinal);
@@ -56,11 +71,24 @@ internal sealed class ErasureAttempt(
         IsReadOnly = isReadOnly;
         Found.Clear();
         Unerasable.Clear();
+        Excused.Clear();
+        _hasOtherRows = false;
     }
 
     /// <summary>Returns whether a resource is in the erasure's project. Null stands for data that belongs to no project.</summary>
     public bool Includes(string? name) =>
         record.Project is null || (name is not null && projects.OwnerOf(name) == record.Project);
+
+    /// <summary>Returns the values to erase in a resource that holds users' data: rows, events and logged files.</summary>
+    public ErasedValues ValuesInRows(string? name) =>
+        State.ErasesEverywhere && !IsUnrelated(name) ? Values.Everywhere : Values;
+
+    /// <summary>
+    /// Returns the values to erase in notes, tasks and models. They only quote rows, so their matches are the person's unless this pass
+    /// has found other rows with a value.
+    /// </summary>
+    public ErasedValues ValuesInQuotes(string? name) =>
+        _hasOtherRows || IsUnrelated(name) ? ValuesInRows(name) : Values.Everywhere;
 
     public Task SaveAsync() => save(State, Progress);
 
@@ -100,6 +128,37 @@ internal sealed class ErasureAttempt(
 
     public void Report(ErasurePlace place) => Unerasable.Add(Redact(place));
 
+    public void ReportUnreadable(DatasetVersionId version, Exception error) =>
+        Report(
+            new(
+                DeletionKinds.Dataset,
+                $"{version}",
+                $"a file could not be searched: {error.Message}"
+            )
+        );
+
+    /// <summary>Reports a place that may be the person's, unless the requester has declared that it is not.</summary>
+    public void ReportDoubt(string kind, string name, string detail, string? resource = null) =>
+        (IsUnrelated(name) || IsUnrelated(resource) ? Excused : Unerasable).Add(
+            Redact(new(kind, name, detail))
+        );
+
+    /// <summary>Reports a match outside the named columns.</summary>
+    public void ReportOtherMatch(string kind, string name, string what, string? resource = null) =>
+        ReportDoubt(
+            kind,
+            name,
+            $"{what} with a value outside the named columns; if it is the person's, apply the erasure with the match 'everywhere'",
+            resource
+        );
+
+    /// <summary>Reports rows that match outside the named columns. From here on, a quote of a value may be one of theirs.</summary>
+    public void ReportOtherRows(string kind, string name, string what)
+    {
+        _hasOtherRows = true;
+        ReportOtherMatch(kind, name, what);
+    }
+
     /// <summary>
     /// Erases a place, unless the pass is read-only. The finding is saved first, because afterwards nothing shows that it existed.
     /// </summary>
@@ -120,10 +179,21 @@ internal sealed class ErasureAttempt(
             when (error is ConflictException or NotFoundException or InvalidInputException)
         {
             // The final pass finds the place again, unless it was deleted in the meantime.
-            Failures[(place.Kind, place.Name)] = Values.Redact(error.Message);
+            Failures[(place.Kind, place.Name)] = Values.Everywhere.Redact(error.Message);
         }
     }
 
+    // A receipt shows a name that holds a value in its redacted form. Versions share rows, so one stands for all.
+    private bool IsUnrelated(string? name) =>
+        name is not null
+        && Unrelated.Count > 0
+        && Values.Everywhere.Redact(name).Split('@')[0] is var shown
+        && Unrelated.Any(declared => declared.Split('@')[0] == shown);
+
     private ErasurePlace Redact(ErasurePlace place) =>
-        new(place.Kind, Values.Redact(place.Name), Values.Redact(place.Detail));
+        new(
+            place.Kind,
+            Values.Everywhere.Redact(place.Name),
+            Values.Everywhere.Redact(place.Detail)
+        );
 }

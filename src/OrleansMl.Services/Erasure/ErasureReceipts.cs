@@ -17,7 +17,7 @@ internal static class ErasureReceipts
         "Log files and telemetry, whose error messages can quote a cell.",
         "Disks of silos that the cluster no longer lists, until they start again; old object versions in S3 or Blob Storage, and freed disk blocks.",
         "Values that are misspelled or in an unusual format, part of a longer identifier, in a numeric cell of someone else's row, shown in an image, or encoded: Base64, UTF-16, binary numbers outside tables, such as weights, and compression other than one level of gzip, ZIP or Parquet.",
-        "Aggregates such as metrics, monitoring histograms and features that were already joined to other rows, and records that carry no identifier, such as logged outcomes, monitoring's examples of outliers, and requests without a key.",
+        "Aggregates such as metrics, monitoring histograms, and features and learned keys that also cover other rows, and records that never had an identifier, such as the outcomes and outliers that monitoring logs.",
         "The state of stateful models and cached responses, until they expire; manual labels of a labeling in the trash.",
         "What models learned from data that the cluster does not hold: imported and federated models, and expired events.",
     ];
@@ -55,7 +55,12 @@ internal static class ErasureReceipts
             OutOfReach =
             [
                 .. DescribeScope(attempt.Record),
-                .. attempt.OutOfReach.Select(note => attempt.Values.Redact(note)),
+                .. attempt
+                    .Excused.Distinct()
+                    .Select(place =>
+                        $"Declared unrelated: {place.Kind} {place.Name}: {place.Detail.Split(';')[0]}."
+                    ),
+                .. attempt.OutOfReach.Select(note => attempt.Values.Everywhere.Redact(note)),
                 .. NeverErased,
             ],
         };

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Erasure.Datasets;
+using OrleansMl.Services.Erasure.Links;
 using OrleansMl.Services.Erasure.Models;
 using OrleansMl.Services.Work;
 
@@ -22,7 +23,11 @@ internal static class ErasureServiceCollectionExtensions
             .AddTransient<DatasetErasure>()
             .AddTransient<ShardErasure>()
             .AddTransient<LabelErasure>()
-            .AddTransient<RequestLogCheck>()
+            .AddTransient<PredictionErasure>()
+            .AddTransient<RowTracer>()
+            .AddTransient<KeyMapReader>()
+            .AddTransient<DatasetRows>()
+            .AddTransient<ScoredRows>()
             .AddTransient<FeatureErasure>()
             .AddTransient<StateErasure>()
             .AddTransient<FileSearch>()

@@ -2,8 +2,10 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Erasure.Links;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Erasure.Datasets;
+using OrleansMl.Services.Erasure.Links;
 using OrleansMl.Services.Erasure.Models;
 using OrleansMl.Services.Work;
 using OrleansMl.Services.Work.Shards;
@@ -17,7 +19,9 @@ namespace OrleansMl.Services.Erasure;
 internal sealed class ErasureWork(
     IErasureStore store,
     IProjects projects,
+    RowTracer tracer,
     TableErasure tables,
+    PredictionErasure predictions,
     DatasetErasure datasets,
     FeatureErasure features,
     StateErasure states,
@@ -100,8 +104,11 @@ internal sealed class ErasureWork(
     private async Task SearchAsync(ErasureAttempt attempt, bool isReadOnly, CancellationToken stop)
     {
         attempt.BeginPass(isReadOnly);
-        await tables.EraseEventsAsync(attempt, stop);
-        await datasets.RunAsync(attempt, stop);
+        var trace = await tracer.RunAsync(attempt, stop);
+        await tables.EraseEventsAsync(trace, stop);
+        await predictions.RunAsync(trace, stop);
+        await datasets.RunAsync(trace, stop);
+        await tables.EraseRecordsAsync(attempt, stop);
         if (!isReadOnly)
             await ShardCache.ClearAsync(references, attempt.Includes, stop);
         if (!isReadOnly)
@@ -123,11 +130,21 @@ internal sealed class ErasureWork(
                     "its name, definition or files contain a value; delete and purge it"
                 )
             );
+        foreach (var (kind, name) in mentions.Others)
+            attempt.ReportOtherMatch(kind, name, "a name, note or file");
     }
 
     /// <summary>Takes over what earlier erasures of the same values learned about the data that they have rewritten since.</summary>
     private async Task InheritAsync(ErasureAttempt attempt, CancellationToken stop)
     {
+        foreach (var task in await store.ListStatesAsync(attempt.Record, stop))
+        {
+            attempt.Unrelated.UnionWith(task.Unrelated);
+            attempt.IsOwnRecord |= task.Receipt.Id == attempt.Record.Id;
+            if (task.Receipt.RequestedAt < attempt.FirstRequestedAt)
+                attempt.FirstRequestedAt = task.Receipt.RequestedAt;
+        }
+
         var hashes = attempt.Record.Hashes.Select(hash => hash.Hash).ToHashSet();
         var sources = attempt.State.Sources;
         foreach (var (id, record) in await store.ListAsync(stop))
@@ -152,6 +169,27 @@ internal sealed class ErasureWork(
             }
             foreach (var (version, model) in earlier.Models)
                 attempt.EarlierModels[version] = model;
+            if (record.Key == attempt.Record.Key)
+                InheritKeys(attempt.State, earlier);
+        }
+    }
+
+    private static void InheritKeys(ErasureState state, ErasureState earlier)
+    {
+        foreach (var (key, events) in earlier.Links)
+        {
+            if (!state.Links.TryAdd(key, events) && events == RowLinks.Shared)
+                state.Links[key] = events;
+        }
+
+        // The task that saw a version's latest rewrite knows most about it.
+        foreach (var (version, positions) in earlier.Scored)
+        {
+            if (
+                !state.Scored.TryAdd(version, positions)
+                && (state.Scored[version].ErasedAt ?? DateTimeOffset.MinValue) < positions.ErasedAt
+            )
+                state.Scored[version] = positions;
         }
     }
 

@@ -45,9 +45,15 @@ public sealed class Erasures(
 
         var record = request.Record
             ?? await HashAsync(request, id, existing?.Record.Key, cancellationToken);
-        if (new ErasedValues([record]).OccursIn(string.Join(' ', record.Columns.Append(id))))
+        var unrelated = request.Unrelated ?? [];
+        var erasesEverywhere = request is { Record: not null, Match: ErasureMatch.Everywhere };
+        if (
+            new ErasedValues([record]).Everywhere.OccursIn(
+                string.Join(' ', [.. record.Columns, .. unrelated, id])
+            )
+        )
             throw new InvalidInputException(
-                "The erasure's ID and columns are stored, so they must not contain a value to erase."
+                "The erasure's ID, columns and unrelated names are stored, so they must not contain a value to erase."
             );
 
         var receipt = new ErasureReceipt
@@ -65,6 +71,8 @@ public sealed class Erasures(
             new(receipt, request.Retrain, request.DeleteModels)
             {
                 RetiredSilos = request.RetiredSilos ?? [],
+                Unrelated = unrelated,
+                ErasesEverywhere = erasesEverywhere,
             },
             cancellationToken
         );
@@ -72,8 +80,9 @@ public sealed class Erasures(
         var (stored, state) = (await store.FindAsync(id, CancellationToken.None))!.Value;
         if (
             JsonSerializer.Serialize(stored) != JsonSerializer.Serialize(record)
-            || (state.Receipt.IsDryRun, state.Retrain, state.DeleteModels)
-                != (request.DryRun, request.Retrain, request.DeleteModels)
+            || (state.Receipt.IsDryRun, state.Retrain, state.DeleteModels, state.ErasesEverywhere)
+                != (request.DryRun, request.Retrain, request.DeleteModels, erasesEverywhere)
+            || !state.Unrelated.SequenceEqual(unrelated)
         )
             throw new ConflictException(
                 $"Erasure '{id}' already exists with different values or options; choose another ID."
@@ -94,6 +103,28 @@ public sealed class Erasures(
             CancellationToken.None
         );
         return state.Receipt;
+    }
+
+    /// <summary>Returns an erasure's one receipt. A dry run has its own, and so has a further task until it has finished.</summary>
+    public async Task<ErasureReceipt> GetReceiptAsync(
+        string id,
+        ErasureRecord record,
+        ErasureReceipt own,
+        CancellationToken cancellationToken
+    )
+    {
+        if (own.IsDryRun || (own.FinishedAt is null && id != record.Id))
+            return own;
+
+        List<ErasureReceipt> receipts =
+        [
+            .. (await store.ListStatesAsync(record, cancellationToken)).Select(task =>
+                task.Receipt
+            ),
+        ];
+        return receipts.Exists(receipt => receipt.FinishedAt is not null)
+            ? CombinedReceipt.Of(receipts)
+            : own;
     }
 
     private string ChooseId(string? chosen, string? project)

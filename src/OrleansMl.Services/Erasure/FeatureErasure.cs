@@ -33,9 +33,9 @@ internal sealed class FeatureErasure(
         {
             var contains =
                 mentions.Claim("feature", view.Id)
-                || attempt.Values.OccursIn(
-                    JsonSerializer.Serialize(view.Facts, ContractsJson.Options)
-                );
+                || attempt
+                    .ValuesInQuotes(view.Name)
+                    .OccursIn(JsonSerializer.Serialize(view.Facts, ContractsJson.Options));
 
             // A view that was published during this erasure may have read its rows before they were rewritten.
             var builtAt = view.ErasedAt
@@ -49,10 +49,13 @@ internal sealed class FeatureErasure(
                 || attempt.HasRead($"data/{view.Table}", builtAt)
                 || attempt.HasRead($"topic/{view.Topic}", builtAt)
             )
+            {
+                mentions.ClaimOther("feature", view.Id);
                 await attempt.EraseAsync(
                     new("features", view.Id, "the values computed from erased rows"),
                     () => RepublishAsync(view, cancellationToken)
                 );
+            }
         }
     }
 

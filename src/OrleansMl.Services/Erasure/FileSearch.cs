@@ -18,7 +18,7 @@ internal sealed class FileSearch(
     private static readonly char[] Digits = [.. "0123456789"];
 
     // Files are immutable, so later passes read only new ones.
-    private readonly Dictionary<ArtifactId, bool> _searched = [];
+    private readonly Dictionary<(ArtifactId, ErasedValues), bool> _searched = [];
 
     public async Task RunAsync(
         ErasureAttempt attempt,
@@ -36,13 +36,15 @@ internal sealed class FileSearch(
             await attempt.ReportProgressAsync(done, files.Count, "files");
             var (type, name) = ResourceOf(file);
             var place = type is "file" ? $"{file.Root}/{file.Path}" : name;
+            var values = type is "file"
+                ? attempt.ValuesInRows(place)
+                : attempt.ValuesInQuotes(name);
+            bool isOtherMatch;
             try
             {
-                if (
-                    !attempt.Values.OccursIn(file.Path ?? "")
-                    && !await ContainsAsync(file.Artifact, attempt.Values, cancellationToken)
-                )
+                if (!await MatchesAsync(file, values.Everywhere, cancellationToken))
                     continue;
+                isOtherMatch = !await MatchesAsync(file, values, cancellationToken);
             }
             catch (Exception error)
                 when (error
@@ -61,7 +63,11 @@ internal sealed class FileSearch(
                 continue;
             }
 
-            if (type is "file")
+            if (isOtherMatch && type is "file")
+                attempt.ReportOtherMatch(type, place, "a file");
+            else if (isOtherMatch)
+                mentions.AddOther(type, name);
+            else if (type is "file")
                 await attempt.EraseAsync(new(type, place, "the whole file"), () =>
                     tracked.DeleteAsync(new(file.Root!), file.Path!, cancellationToken)
                 );
@@ -85,13 +91,21 @@ internal sealed class FileSearch(
         };
     }
 
+    private async Task<bool> MatchesAsync(
+        StoredFile file,
+        ErasedValues values,
+        CancellationToken cancellationToken
+    ) =>
+        values.OccursIn(file.Path ?? "")
+        || await ContainsAsync(file.Artifact, values, cancellationToken);
+
     private async Task<bool> ContainsAsync(
         ArtifactId artifact,
         ErasedValues values,
         CancellationToken cancellationToken
     )
     {
-        if (_searched.TryGetValue(artifact, out var contains))
+        if (_searched.TryGetValue((artifact, values), out var contains))
             return contains;
 
         using var file = await artifacts.AcquireAsync(artifact, cancellationToken);
@@ -99,7 +113,7 @@ internal sealed class FileSearch(
             () => Contains(file, values, cancellationToken),
             cancellationToken
         );
-        _searched[artifact] = isFound;
+        _searched[(artifact, values)] = isFound;
         return isFound;
     }
 

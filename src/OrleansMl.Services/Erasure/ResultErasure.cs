@@ -37,9 +37,12 @@ internal sealed class ResultErasure(
                     || attempt.HasRead($"data/{report.TrainingDataset}", report.CreatedAt)
                 )
             )
+            {
+                mentions.ClaimOther("report", version);
                 await attempt.EraseAsync(new("report", version, "the whole report"), () =>
                     grain.DeleteAsync(cancellationToken)
                 );
+            }
         }
     }
 
@@ -52,6 +55,7 @@ internal sealed class ResultErasure(
     {
         var (kind, id) = task.Resource;
         var contains = mentions.Claim(kind, id);
+        contains |= task.Source is not null && mentions.ClaimOther(kind, id);
         if (!contains && task.Source is null)
             return;
 

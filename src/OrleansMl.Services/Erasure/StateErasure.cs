@@ -44,8 +44,9 @@ internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grain
             if (StoredTask.Parse(state, attempt) is { } task)
                 mentions.Tasks.Add(task);
 
+            var values = attempt.ValuesInQuotes(state.Key);
             var redacted = Redactable.Contains(state.Type)
-                ? JsonEraser.Redact(attempt.Values, state.Json, JsonEraser.ProseFields)
+                ? JsonEraser.Redact(values, state.Json, JsonEraser.ProseFields)
                 : state.Json;
             if (redacted != state.Json)
                 changes.Add((state, redacted));
@@ -53,8 +54,13 @@ internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grain
             var rest = state.Type is "dataset"
                 ? ReportPrivacyPolicy(attempt, state.Key, WithoutPendingDelta(redacted))
                 : redacted;
-            if (attempt.Values.OccursIn(rest) || attempt.Values.OccursIn(state.Key))
+            if (values.OccursIn(rest) || values.OccursIn(state.Key))
                 mentions.Add(state.Type, state.Key);
+            else if (
+                values.Everywhere != values
+                && (values.Everywhere.OccursIn(rest) || values.Everywhere.OccursIn(state.Key))
+            )
+                mentions.AddOther(state.Type, state.Key);
         }
     }
 
@@ -77,7 +83,7 @@ internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grain
         var root = JsonNode.Parse(json);
         if (
             root?["privacy"]?["policy"] is not JsonObject policy
-            || !attempt.Values.OccursIn(policy.ToJsonString())
+            || !attempt.ValuesInQuotes(dataset).OccursIn(policy.ToJsonString())
         )
             return json;
 

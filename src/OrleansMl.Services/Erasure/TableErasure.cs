@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tracking.Evaluation;
+using OrleansMl.Services.Erasure.Links;
 
 namespace OrleansMl.Services.Erasure;
 
@@ -10,16 +11,17 @@ internal sealed class TableErasure(IDatabaseSearch database, IEvaluationDatasetS
 {
     private const int RecordsPerPage = 200;
 
-    public async Task EraseEventsAsync(ErasureAttempt attempt, CancellationToken cancellationToken)
+    public async Task EraseEventsAsync(RowTrace trace, CancellationToken cancellationToken)
     {
+        var attempt = trace.Attempt;
         foreach (
             var topic in (await database.ListTopicsAsync(cancellationToken)).Where(attempt.Includes)
         )
         {
-            if (
-                await database.FindEventsAsync(topic, attempt.Values, cancellationToken)
-                is not { } events
-            )
+            var filter = new TopicFilter(trace, topic);
+            var events = await database.FindEventsAsync(topic, filter, cancellationToken);
+            filter.Report();
+            if (events is null)
                 continue;
 
             attempt.AddSource($"topic/{topic}");
@@ -27,7 +29,7 @@ internal sealed class TableErasure(IDatabaseSearch database, IEvaluationDatasetS
         }
     }
 
-    public async Task EraseRowsAsync(ErasureAttempt attempt, CancellationToken cancellationToken)
+    public async Task EraseRecordsAsync(ErasureAttempt attempt, CancellationToken cancellationToken)
     {
         foreach (
             var dataset in await evaluations.ListAsync(
@@ -36,16 +38,21 @@ internal sealed class TableErasure(IDatabaseSearch database, IEvaluationDatasetS
             )
         )
             await EraseRecordsAsync(attempt, dataset, cancellationToken);
+    }
 
+    public async Task EraseRowsAsync(ErasureAttempt attempt, CancellationToken cancellationToken)
+    {
         foreach (
-            var (place, erase) in await database.FindRowsAsync(
-                attempt.Values,
-                attempt.Includes,
+            var finding in await database.FindRowsAsync(
+                name => attempt.Includes(name) ? attempt.ValuesInQuotes(name) : null,
                 cancellationToken
             )
         )
         {
-            if (erase is null)
+            var (place, erase) = finding;
+            if (finding.IsOtherMatch)
+                attempt.ReportOtherMatch(place.Kind, place.Name, place.Detail, finding.Resource);
+            else if (erase is null)
                 attempt.Report(
                     place with
                     {
@@ -63,7 +70,9 @@ internal sealed class TableErasure(IDatabaseSearch database, IEvaluationDatasetS
         CancellationToken cancellationToken
     )
     {
+        var values = attempt.ValuesInRows(dataset.Name);
         List<string> ids = [];
+        var others = 0;
         for (int? next = 0; next is { } offset; )
         {
             (var records, next) = await evaluations.ReadRecordsAsync(
@@ -72,14 +81,21 @@ internal sealed class TableErasure(IDatabaseSearch database, IEvaluationDatasetS
                 RecordsPerPage,
                 cancellationToken
             );
-            ids.AddRange(
-                records
-                    .Select(json => JsonElement.Parse(json))
-                    .Where(record => JsonEraser.Concerns(attempt.Values, record))
-                    .Select(record => record.GetProperty("dataset_record_id").GetString()!)
-            );
+            foreach (var record in records.Select(json => JsonElement.Parse(json)))
+            {
+                if (JsonEraser.Concerns(values, record))
+                    ids.Add(record.GetProperty("dataset_record_id").GetString()!);
+                else if (JsonEraser.Concerns(values.Everywhere, record))
+                    others++;
+            }
         }
 
+        if (others > 0)
+            attempt.ReportOtherRows(
+                "evaluation-dataset",
+                dataset.Name,
+                Plurals.Count(others, "record")
+            );
         if (ids.Count > 0)
             await attempt.EraseAsync(
                 new("evaluation-dataset", dataset.Name, Plurals.Count(ids.Count, "record")),

@@ -1,9 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Serving;
 
@@ -39,8 +41,16 @@ internal sealed class PayloadCommits(
         var erased = suppressions is null
             ? null
             : await suppressions.FindAsync(part.Dataset, cancellationToken);
+        var version = erased is null
+            ? null
+            : await grains
+                .GetGrain<IModelVersionGrain>($"{part.Table.Version}")
+                .GetAsync(cancellationToken);
+        var inputs = version is null ? [] : PackedInputs.Expand(version.Signature).Inputs;
         var rows = part.Table.ToBatch(
-            erased is null ? null : schema => new RowEraser(erased, schema)
+            erased is null
+                ? null
+                : schema => new RowEraser(erased, LoggedColumns.Rename(schema, inputs))
         );
         if (rows.Rows == 0)
             return;

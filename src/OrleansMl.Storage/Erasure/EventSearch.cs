@@ -13,26 +13,31 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
     private const int EventsPerTransaction = 500;
     private const string AtPosition = "topic = @topic AND part = @part AND position = @position";
 
-    public async Task<DatabaseFinding?> FindAsync(
-        ErasedValues values,
-        CancellationToken cancellationToken
-    )
-    {
-        HashSet<EventPosition> found = [];
-        await database.ScanAsync(
+    public Task ReadAsync(Action<LoggedEvent> read, CancellationToken cancellationToken) =>
+        database.ScanAsync(
             $"SELECT {EventRows.Columns} FROM oml_event WHERE topic = @topic UNION ALL SELECT {EventRows.Columns} FROM oml_event_dead WHERE topic = @topic",
-            row =>
-            {
-                var logged = EventRows.Read(row);
-                if (JsonEraser.Concerns(values, logged.Message))
-                    found.Add(new(logged.Partition, logged.Position));
-            },
+            row => read(EventRows.Read(row)),
             cancellationToken,
             ("topic", topic)
         );
 
-        var learners = new LearnerKeySearch(database, topic, values);
-        var keys = (await learners.FindAsync(cancellationToken)).Count;
+    public async Task<DatabaseFinding?> FindAsync(
+        ITopicFilter filter,
+        CancellationToken cancellationToken
+    )
+    {
+        HashSet<EventPosition> found = [];
+        await ReadAsync(
+            logged =>
+            {
+                if (filter.Removes(logged))
+                    found.Add(new(logged.Partition, logged.Position));
+            },
+            cancellationToken
+        );
+
+        var learners = new LearnerKeySearch(database, topic);
+        var keys = (await learners.FindAsync(filter, cancellationToken)).Count;
         if (found.Count + keys == 0)
             return null;
 
@@ -46,7 +51,7 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
             async token =>
             {
                 await DeleteAsync(found, token);
-                await learners.DeleteAsync(token);
+                await learners.DeleteAsync(filter, token);
             }
         );
     }

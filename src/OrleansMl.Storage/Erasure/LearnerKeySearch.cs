@@ -1,15 +1,12 @@
-using System.Globalization;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Events;
 using OrleansMl.Core.Learners;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Erasure;
 
 /// <summary>Finds and deletes the keys of erased entities in a topic's learners, and the events about them that other keys have sampled.</summary>
-internal sealed class LearnerKeySearch(Database database, string topic, ErasedValues values)
+internal sealed class LearnerKeySearch(Database database, string topic)
 {
     private const int KeysPerTransaction = 500;
     private const string AtKey =
@@ -17,9 +14,7 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
     private const string EndSessions =
         "UPDATE oml_learner_range SET session = '' WHERE topic = @topic";
 
-    public async Task<List<(string Group, int Partition, string Key, bool IsErased)>> FindAsync(
-        CancellationToken cancellationToken
-    )
+    public async Task ReadAsync(Action<LearnedKey> read, CancellationToken cancellationToken)
     {
         var learners = await database.QueryAsync(
             "list learners",
@@ -43,38 +38,49 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
         );
         var fields = ranges.ToDictionary();
 
-        List<(string, int, string, bool)> found = [];
         foreach (var (name, field) in learners)
             await database.ScanAsync(
                 "SELECT part, entity, state FROM oml_learner_key WHERE topic = @topic AND grp = @grp",
                 row =>
-                {
-                    var partition = row.GetInt32(0);
-                    var key = row.GetString(1);
-                    var isErased = Concerns(
-                        key,
-                        fields.GetValueOrDefault((name, partition)) ?? field
-                    );
-                    if (
-                        isErased
-                        || KeyErasure.RemoveSamples(row.GetFieldValue<byte[]>(2), values)
-                            is not null
-                    )
-                        found.Add((name, partition, key, isErased));
-                },
+                    read(
+                        KeyErasure.Describe(
+                            name,
+                            row.GetInt32(0),
+                            row.GetString(1),
+                            fields.GetValueOrDefault((name, row.GetInt32(0))) ?? field,
+                            row.GetFieldValue<byte[]>(2)
+                        )
+                    ),
                 cancellationToken,
                 ("topic", topic),
                 ("grp", name)
             );
+    }
+
+    public async Task<List<(LearnedKey Key, bool IsErased)>> FindAsync(
+        ITopicFilter filter,
+        CancellationToken cancellationToken
+    )
+    {
+        List<(LearnedKey, bool)> found = [];
+        await ReadAsync(
+            key =>
+            {
+                var isErased = filter.Removes(key);
+                if (isErased || filter.FindEvents(key).Count > 0)
+                    found.Add((key, isErased));
+            },
+            cancellationToken
+        );
         return found;
     }
 
     /// <summary>Call it after the entities' events are deleted, so that a replay cannot bring their keys back.</summary>
-    public async Task DeleteAsync(CancellationToken cancellationToken)
+    public async Task DeleteAsync(ITopicFilter filter, CancellationToken cancellationToken)
     {
         // From here on, no checkpoint can store a key that was learned from those events.
         await ReloadAsync(cancellationToken);
-        var keys = await FindAsync(cancellationToken);
+        var keys = await FindAsync(filter, cancellationToken);
         if (keys.Count == 0)
             return;
 
@@ -85,14 +91,14 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
                 {
                     // An owner that has loaded one of these keys would store its samples again.
                     await connection.RunAsync(EndSessions, token, ("topic", topic));
-                    foreach (var (group, partition, key, isErased) in batch)
+                    foreach (var (key, isErased) in batch)
                     {
                         (string, object?)[] at =
                         [
                             ("topic", topic),
-                            ("grp", group),
-                            ("part", partition),
-                            ("entity", key),
+                            ("grp", key.Learner),
+                            ("part", key.Partition),
+                            ("entity", key.Key),
                         ];
                         if (isErased)
                             await connection.RunAsync(
@@ -106,13 +112,18 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
                                 token,
                                 at
                             )
-                                is byte[] state
-                            && KeyErasure.RemoveSamples(state, values) is { } rest
+                            is byte[] state
                         )
                             await connection.RunAsync(
                                 $"UPDATE oml_learner_key SET state = @state WHERE {AtKey}",
                                 token,
-                                [.. at, ("state", rest)]
+                                [
+                                    .. at,
+                                    (
+                                        "state",
+                                        KeyErasure.RemoveEvents(state, filter.FindEvents(key))
+                                    ),
+                                ]
                             );
                     }
                     return batch.Length;
@@ -121,22 +132,6 @@ internal sealed class LearnerKeySearch(Database database, string topic, ErasedVa
             );
         await ReloadAsync(cancellationToken);
     }
-
-    private bool Concerns(string key, string fields) =>
-        KeyFields.Parse(fields) is [_, _, ..] names
-            ? names
-                .Zip(KeyFields.ListValues(key))
-                .Any(part => ConcernsValue(part.Second, part.First))
-            : ConcernsValue(key, fields);
-
-    // A key does not show whether its events held it as a string or as a number.
-    private bool ConcernsValue(string key, string field) =>
-        values.Identifies(key, field, [])
-        || (
-            long.TryParse(key, CultureInfo.InvariantCulture, out _)
-            && values.Identifies(key, field, [], ColumnKind.Integer)
-        )
-        || values.OccursIn(key);
 
     // Ends the sessions. The new revision makes the owners discard their memory within one renewal of their leases.
     private async Task ReloadAsync(CancellationToken cancellationToken)

@@ -1,7 +1,10 @@
 using System.Data.Common;
 using System.Text;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Operations;
@@ -109,17 +112,72 @@ internal sealed class SqlDatabaseSearch(Database database, EventRows events)
             cancellationToken
         );
 
+    public async Task<IReadOnlyList<string>> ListTopicsAsync(
+        (string, string) eventTypes,
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "list topics by their events",
+            "SELECT DISTINCT topic FROM oml_event WHERE event_type IN (@one, @other)",
+            row => row.GetString(0),
+            cancellationToken,
+            ("one", eventTypes.Item1),
+            ("other", eventTypes.Item2)
+        );
+
+    public async Task<IReadOnlyList<TopicConsumer>> ListConsumersAsync(
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "list subscriptions and learners",
+            "SELECT ltrim(topic, '~'), grp, subscription, learner FROM oml_event_group WHERE subscription IS NOT NULL OR learner IS NOT NULL",
+            row => new TopicConsumer(
+                row.GetString(0),
+                row.GetString(1),
+                row.IsDBNull(2) ? null : DatabaseText.Parse<SubscriptionSpec>(row.GetString(2)),
+                row.IsDBNull(3) ? null : DatabaseText.Parse<LearnerSpec>(row.GetString(3))
+            ),
+            cancellationToken
+        );
+
+    public Task ReadEventsAsync(
+        string topic,
+        Action<LoggedEvent> read,
+        CancellationToken cancellationToken
+    ) => new EventSearch(database, events, topic).ReadAsync(read, cancellationToken);
+
+    public Task ReadLearnedKeysAsync(
+        string topic,
+        Action<LearnedKey> read,
+        CancellationToken cancellationToken
+    ) => new LearnerKeySearch(database, topic).ReadAsync(read, cancellationToken);
+
     public Task<DatabaseFinding?> FindEventsAsync(
         string topic,
-        ErasedValues values,
+        ITopicFilter filter,
         CancellationToken cancellationToken
-    ) => new EventSearch(database, events, topic).FindAsync(values, cancellationToken);
+    ) => new EventSearch(database, events, topic).FindAsync(filter, cancellationToken);
+
+    public Task<IReadOnlyList<string>> ListPredictedModelsAsync(
+        CancellationToken cancellationToken
+    ) => new PredictionSearch(database).ListModelsAsync(cancellationToken);
+
+    public Task ReadPredictionsAsync(
+        string model,
+        Action<StoredPrediction> read,
+        CancellationToken cancellationToken
+    ) => new PredictionSearch(database).ReadAsync(model, read, cancellationToken);
+
+    public Task DeletePredictionsAsync(
+        string model,
+        IReadOnlyList<StoredPrediction> predictions,
+        CancellationToken cancellationToken
+    ) => new PredictionSearch(database).DeleteAsync(model, predictions, cancellationToken);
 
     public Task<IReadOnlyList<DatabaseFinding>> FindRowsAsync(
-        ErasedValues values,
-        Func<string?, bool> includes,
+        Func<string?, ErasedValues?> valuesOf,
         CancellationToken cancellationToken
-    ) => new TableSearch(database, values, includes).FindAsync(cancellationToken);
+    ) => new TableSearch(database, valuesOf).FindAsync(cancellationToken);
 
     // Orleans stores a key that looks like a GUID or a hexadecimal number in numeric columns; see NumericGrainKeys.
     private static string KeyOf(DbDataReader row, Dictionary<(string, string), string> spellings)

@@ -81,6 +81,35 @@ internal sealed class SqlErasureStore(Database database) : IErasureStore
             cancellationToken
         );
 
+    public async Task<IReadOnlyList<ErasureState>> ListStatesAsync(
+        ErasureRecord record,
+        CancellationToken cancellationToken
+    )
+    {
+        var rows = await database.QueryAsync(
+            "list an erasure's tasks",
+            "SELECT record, state FROM oml_erasure WHERE record_id = @id AND project = @project AND is_dry_run = 0 ORDER BY created_ticks, id",
+            row =>
+                (
+                    Record: DatabaseText.Parse<ErasureRecord>(row.GetString(0)),
+                    State: DatabaseText.Parse<ErasureState>(row.GetString(1))
+                ),
+            cancellationToken,
+            ("id", record.Id),
+            ("project", record.Project ?? "")
+        );
+
+        // A record from another cluster may have the same ID.
+        return
+        [
+            .. rows.Where(row =>
+                    row.Record.Columns.SequenceEqual(record.Columns)
+                    && row.Record.Hashes.SequenceEqual(record.Hashes)
+                )
+                .Select(row => row.State),
+        ];
+    }
+
     public async Task<(ErasureRecord Record, ErasureState State)?> FindAsync(
         string id,
         CancellationToken cancellationToken

@@ -12,8 +12,8 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
     /// <summary>Whether a row that holds a value is deleted.</summary>
     public bool DeletesRows { get; init; }
 
-    /// <summary>A column that holds a table's row as a JSON object, whose fields are matched like a dataset's columns.</summary>
-    public string? Cells { get; init; }
+    /// <summary>The columns that other code searches.</summary>
+    public IReadOnlyList<string> Skipped { get; init; } = [];
 
     /// <summary>The columns to search, as SQL.</summary>
     public string Searched { get; init; } = "t.*";
@@ -39,7 +39,11 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
             "oml_event_dead" => new("topic", "error") { Searched = "error" },
             "oml_event_group" => new("topic", "reason"),
             "oml_feedback" => new("model") { DeletesRows = true },
-            "oml_quality_prediction" => new("model") { DeletesRows = true, Cells = "inputs" },
+            "oml_quality_prediction" => new("model")
+            {
+                DeletesRows = true,
+                Skipped = ["inputs", "row_key"],
+            },
             "oml_retraining" => new("model", "state") { Fields = JsonEraser.ProseFields },
             "oml_quality_window" or "oml_quality_experiment" or "oml_quality_sums" => new("model"),
             "oml_metric_point" => new("run"),

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Text.Json;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
@@ -7,11 +6,7 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Storage.Erasure;
 
 /// <summary>Searches every text and binary column. The tables come from the database's schema, so a new one cannot be overlooked.</summary>
-internal sealed class TableSearch(
-    Database database,
-    ErasedValues values,
-    Func<string?, bool> includes
-)
+internal sealed class TableSearch(Database database, Func<string?, ErasedValues?> valuesOf)
 {
     public async Task<IReadOnlyList<DatabaseFinding>> FindAsync(CancellationToken cancellationToken)
     {
@@ -50,7 +45,9 @@ internal sealed class TableSearch(
             cancellationToken
         );
 
-        return hits.GroupBy(hit => (Name: rule.NameOf(hit.Resource), hit.IsErasable))
+        return hits.GroupBy(hit =>
+                (Name: rule.NameOf(hit.Resource), hit.IsErasable, hit.IsOtherMatch)
+            )
             .Select(group => new DatabaseFinding(
                 new(
                     "database",
@@ -58,39 +55,46 @@ internal sealed class TableSearch(
                     $"{Plurals.Count(group.Count(), "mention")} in {string.Join(", ", group.Select(hit => hit.Column).Distinct())}"
                 ),
                 group.Key.IsErasable ? token => EraseAsync(table, rule, group, token) : null
-            ));
+            )
+            {
+                Resource = group.Key.Name,
+                IsOtherMatch = group.Key.IsOtherMatch,
+            });
     }
 
     private IEnumerable<Hit> Search(DbDataReader row, TableRule rule)
     {
         var resource = row.GetValue(0) as string;
-        if (!includes(rule.NameOf(resource)))
+        if (valuesOf(rule.NameOf(resource)) is not { } values)
             yield break;
 
         for (var i = 1; i < row.FieldCount; i++)
         {
-            var cell = row.GetValue(i);
-            if (cell is byte[] bytes && values.OccursIn(bytes))
-                yield return new(resource, row.GetName(i), "", IsErasable: false);
-            var column = row.GetName(i);
-            if (
-                cell is not string text
-                || !(
-                    values.OccursIn(text)
-                    || (
-                        column == rule.Cells && JsonEraser.Concerns(values, JsonElement.Parse(text))
-                    )
-                )
-            )
+            var (column, cell) = (row.GetName(i), row.GetValue(i));
+            if (rule.Skipped.Contains(column) || !Contains(values.Everywhere, cell))
                 continue;
 
-            var isErasable = rule.DeletesRows
-                ? column != rule.Resource
-                : rule.Redacted.Contains(column)
-                    && JsonEraser.Redact(values, text, rule.Fields) != text;
-            yield return new(resource, column, text, isErasable);
+            var isOtherMatch = !Contains(values, cell);
+            var isErasable =
+                !isOtherMatch
+                && cell is string text
+                && (
+                    rule.DeletesRows
+                        ? column != rule.Resource
+                        : rule.Redacted.Contains(column)
+                            && JsonEraser.Redact(values, text, rule.Fields) != text
+                );
+            yield return new(resource, column, cell as string ?? "", isErasable, isOtherMatch);
         }
     }
+
+    private static bool Contains(ErasedValues values, object cell) =>
+        cell switch
+        {
+            byte[] bytes => values.OccursIn(bytes),
+            string text => values.OccursIn(text),
+            _ => false,
+        };
 
     private async Task EraseAsync(
         string table,
@@ -109,11 +113,20 @@ internal sealed class TableSearch(
                 $"{change} WHERE {hit.Column} = @old AND {rule.Resource} = @resource",
                 cancellationToken,
                 ("old", hit.Text),
-                ("new", JsonEraser.Redact(values, hit.Text, rule.Fields)),
+                (
+                    "new",
+                    JsonEraser.Redact(valuesOf(rule.NameOf(hit.Resource))!, hit.Text, rule.Fields)
+                ),
                 ("resource", hit.Resource)
             );
         }
     }
 
-    private sealed record Hit(string? Resource, string Column, string Text, bool IsErasable);
+    private sealed record Hit(
+        string? Resource,
+        string Column,
+        string Text,
+        bool IsErasable,
+        bool IsOtherMatch
+    );
 }

@@ -66,7 +66,7 @@ public sealed class ErasedValuesTests
         string value,
         string text,
         string expected
-    ) => Assert.Equal(expected, Erase(value).Redact(text));
+    ) => Assert.Equal(expected, Erase(value).Everywhere.Redact(text));
 
     [Theory]
     [InlineData("J\u000bMüller-007J", true)]
@@ -76,7 +76,7 @@ public sealed class ErasedValuesTests
     [InlineData("xMüller-007", false)]
     public void A_file_gives_the_same_result_wherever_its_chunks_end(string text, bool expected)
     {
-        var values = Erase("Müller-007");
+        var values = Erase("Müller-007").Everywhere;
         foreach (var offset in Enumerable.Range(65_490, 50).Concat(Enumerable.Range(63_470, 25)))
         {
             using var file = new MemoryStream([
@@ -100,6 +100,28 @@ public sealed class ErasedValuesTests
                 new EventMessage { Id = "42", Data = Encoding.UTF8.GetBytes(json) }
             )
         );
+
+    [Theory]
+    [InlineData("C-204817", "customer", ErasureMatch.Auto, true)]
+    [InlineData("C-204817", "Cus_tomer", ErasureMatch.Auto, true)]
+    [InlineData("C-204817", "sku", ErasureMatch.Auto, false)]
+    [InlineData("447700900123", "barcode", ErasureMatch.Auto, false)]
+    [InlineData("@shop4711", "brand", ErasureMatch.Auto, false)]
+    [InlineData("C-204817", "sku", ErasureMatch.Everywhere, true)]
+    [InlineData("ann@example.com", "contact", ErasureMatch.Auto, true)]
+    public void Only_an_address_is_erased_outside_its_columns_unless_the_request_says_so(
+        string value,
+        string column,
+        ErasureMatch match,
+        bool expected
+    )
+    {
+        var subject = ErasureSubject.Of(new() { Values = [value], Match = match }, new TextOnly());
+        var values = Create(subject[0].Hash(Hasher));
+
+        Assert.Equal(expected, values.Identifies(value, column, [column]));
+        Assert.True(values.Everywhere.Identifies(value, column, [column]));
+    }
 
     [Theory]
     [InlineData("68213", "68213.0", true)]

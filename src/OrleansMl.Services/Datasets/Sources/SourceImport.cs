@@ -208,7 +208,7 @@ public sealed class SourceImport(
                 import.Dataset,
                 plan.Previous?.Position.Hex ?? work.Id
             ),
-            Source = SourceEraser.Redact(erased, plan.Source),
+            Source = SourceEraser.Redact(erased?.Everywhere, plan.Source),
         };
         var commit = await GrainRetry.CallAsync(
             () => stages.ValidateAsync(work, parent, result, origin, cancellationToken),
@@ -305,7 +305,7 @@ public sealed class SourceImport(
         [
             .. notes
                 .Where(note => note.StartsWith("warning: ", StringComparison.Ordinal))
-                .Select(note => erased?.Redact(note) ?? note),
+                .Select(note => erased?.Everywhere.Redact(note) ?? note),
         ];
         if (plan.Previous is null)
             throw new InvalidInputException(

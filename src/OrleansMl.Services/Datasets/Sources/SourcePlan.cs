@@ -69,8 +69,8 @@ internal sealed record SourcePlan(
         }
 
         var source = ResolveSource(import, start.Sync);
-        var recorded = SourceEraser.Redact(erased, source);
-        var last = start.Sync is null ? null : SourceEraser.Redact(erased, start.Sync);
+        var recorded = SourceEraser.Redact(erased?.Everywhere, source);
+        var last = start.Sync is null ? null : SourceEraser.Redact(erased?.Everywhere, start.Sync);
         var options = Merge(import.Options, recorded, last);
         var encoding = options.Table?.Encoding ?? start.Latest?.Form?.Encoding;
         if (import.Sync is SyncMode.Full || start.Latest is null)

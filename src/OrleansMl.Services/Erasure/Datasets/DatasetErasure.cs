@@ -8,6 +8,7 @@ using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Erasure.Links;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
@@ -20,7 +21,7 @@ internal sealed class DatasetErasure(
     ShardErasure shards,
     ImagePruning images,
     LabelErasure labels,
-    RequestLogCheck requestLogs,
+    DatasetRows derived,
     IDeletions deletions,
     IArtifactReferences references,
     TimeProvider time
@@ -29,9 +30,12 @@ internal sealed class DatasetErasure(
     private const int MaxListings = 10;
 
     private readonly HashSet<(DatasetVersionId, DateTimeOffset)> _clean = [];
+    private readonly Dictionary<string, DatasetRows.JudgedShard> _judged = [];
 
-    public async Task RunAsync(ErasureAttempt attempt, CancellationToken cancellationToken)
+    public async Task RunAsync(RowTrace trace, CancellationToken cancellationToken)
     {
+        var attempt = trace.Attempt;
+        _judged.Clear();
         HashSet<string> seen = [];
         HashSet<ArtifactId> listed = [];
         var hasColumn = false;
@@ -49,18 +53,12 @@ internal sealed class DatasetErasure(
             if (ids.Count == 0)
                 break;
 
-            // Scored rows are matched to their inputs by position, so they come first.
-            var done = 0;
-            foreach (var isScored in new[] { true, false })
-            foreach (var id in ids)
+            foreach (var (done, id) in ids.Index())
             {
-                if (
-                    await GetAsync(id, cancellationToken) is not { } version
-                    || (version.Lineage is not null) != isScored
-                )
+                if (await GetAsync(id, cancellationToken) is not { } version)
                     continue;
 
-                await attempt.ReportProgressAsync(done++, ids.Count, "dataset versions");
+                await attempt.ReportProgressAsync(done, ids.Count, "dataset versions");
                 listed.UnionWith(FilesOf(version));
                 var isNamed = version.Schema.Any(column => attempt.Values.Names(column.Name));
                 if (isNamed && version.Origin?.Source is { } source)
@@ -68,22 +66,19 @@ internal sealed class DatasetErasure(
                         $"The original data behind connection '{source.Connection}', and the encrypted row hashes and cursor values that syncs keep of it."
                     );
                 hasColumn |= isNamed;
-                await requestLogs.RunAsync(attempt, version, cancellationToken);
-                await TryEraseAsync(attempt, version, cancellationToken);
+                await TryEraseAsync(trace, version, cancellationToken);
             }
         }
 
         if (!attempt.IsReadOnly)
             await ReleaseUnlistedAsync(attempt, listed, cancellationToken);
 
-        var isFirstRequest = attempt.Record.Id == attempt.State.Receipt.Id;
-        if (isFirstRequest && !hasColumn && attempt.State.Sources.Count == 0)
-            attempt.Report(
-                new(
-                    "column",
-                    string.Join(", ", attempt.Record.Columns),
-                    "no dataset has this column, and no row or event matched; check its spelling"
-                )
+        // A record from a file was checked where it was made, and a restored backup may be older than its column.
+        if (attempt.IsOwnRecord && !hasColumn && attempt.State.Sources.Count == 0)
+            attempt.ReportDoubt(
+                "column",
+                string.Join(", ", attempt.Record.Columns),
+                "no dataset has this column, and no row or event matched; check its spelling"
             );
     }
 
@@ -115,43 +110,55 @@ internal sealed class DatasetErasure(
     }
 
     private async Task TryEraseAsync(
-        ErasureAttempt attempt,
+        RowTrace trace,
         DatasetManifest version,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            if (!_clean.Contains((version.Id, version.CreatedAt)))
-                await EraseAsync(attempt, version, cancellationToken);
+            var positions = await FindDerivedRowsAsync(trace, version, cancellationToken);
+            if (positions.Count > 0 || !_clean.Contains((version.Id, version.CreatedAt)))
+                await EraseAsync(trace.Attempt, version, positions, cancellationToken);
         }
         catch (Exception error)
             when (error is ArtifactNotFoundException or ArtifactCorruptException)
         {
-            attempt.Report(
-                new(
-                    DeletionKinds.Dataset,
-                    $"{version.Id}",
-                    $"a file could not be searched: {error.Message}"
-                )
-            );
+            trace.Attempt.ReportUnreadable(version.Id, error);
         }
     }
 
     private async Task EraseAsync(
         ErasureAttempt attempt,
         DatasetManifest version,
+        HashSet<long> positions,
         CancellationToken cancellationToken
     )
     {
-        var positions = await FindScoredRowsAsync(attempt, version, cancellationToken);
-        var (rows, cells, columns) = await shards.CountAsync(
+        var values = attempt.ValuesInRows(version.Id.Name);
+        var ((rows, cells, columns), others) = await shards.CountAsync(
             version,
-            attempt.Values,
+            values,
             positions,
             cancellationToken
         );
-        var redacted = RedactNotes(version, attempt.Values);
+        var needsPruning = rows == 0 && await NeedsPruningAsync(version, values, cancellationToken);
+        var hasOthers = others.Rows + others.Cells > 0;
+        if (hasOthers)
+            attempt.ReportOtherRows(
+                DeletionKinds.Dataset,
+                $"{version.Id}",
+                $"{Plurals.Count(others.Rows + others.Cells, "cell")} of {string.Join(", ", others.Columns)}"
+            );
+        else if (rows == 0 && !needsPruning && values.Everywhere != values)
+        {
+            hasOthers = await NeedsPruningAsync(version, values.Everywhere, cancellationToken);
+            if (hasOthers)
+                attempt.ReportOtherRows(DeletionKinds.Dataset, $"{version.Id}", "image names");
+        }
+
+        // The notes quote the version's own rows.
+        var redacted = RedactNotes(version, hasOthers ? values : values.Everywhere);
 
         List<string> found = [];
         if (rows > 0)
@@ -164,27 +171,18 @@ internal sealed class DatasetErasure(
             found.Add($"{Plurals.Count(cells, "mention")} in other rows");
         if (!ReferenceEquals(redacted, version))
             found.Add("mentions in its notes");
-        if (
-            rows == 0
-            && await images.NeedsPruningAsync(
-                version.ImagePacks,
-                version.Schema,
-                version.Shards,
-                attempt.Values,
-                cancellationToken
-            )
-        )
+        if (needsPruning)
             found.Add("image files without a row, and mentions in image names");
         if (found.Count == 0)
         {
-            await ConfirmAsync(attempt, version, cancellationToken);
+            await ConfirmAsync(attempt, version, hasOthers, cancellationToken);
             return;
         }
 
         if (rows + cells > 0)
         {
             attempt.AddSource(LineageNodeIds.Of(version.Id));
-            await labels.RunAsync(attempt, version, cancellationToken);
+            await labels.RunAsync(attempt, version, positions, cancellationToken);
         }
 
         var detail =
@@ -200,16 +198,30 @@ internal sealed class DatasetErasure(
                 )
                 : RewriteAsync(
                     rows > 0 ? redacted with { ErasedBy = attempt.Record.Id } : redacted,
-                    attempt.Values,
+                    values,
                     positions,
                     cancellationToken
                 )
         );
     }
 
+    private Task<bool> NeedsPruningAsync(
+        DatasetManifest version,
+        ErasedValues values,
+        CancellationToken cancellationToken
+    ) =>
+        images.NeedsPruningAsync(
+            version.ImagePacks,
+            version.Schema,
+            version.Shards,
+            values,
+            cancellationToken
+        );
+
     private async Task ConfirmAsync(
         ErasureAttempt attempt,
         DatasetManifest version,
+        bool hasOthers,
         CancellationToken cancellationToken
     )
     {
@@ -218,13 +230,19 @@ internal sealed class DatasetErasure(
             await Grain(version.Id)
                 .ReplaceVersionAsync(version, version.ErasedAt, cancellationToken);
 
-        if (attempt.Values.OccursIn(JsonSerializer.Serialize(version, ContractsJson.Options)))
-            attempt.Report(
-                new(
-                    DeletionKinds.Dataset,
-                    $"{version.Id}",
-                    "a value is part of its name, a column name or a longer identifier; erase that identifier, or delete the version"
-                )
+        // The version is listed already, and every pass must list it again.
+        if (hasOthers)
+            return;
+
+        if (
+            attempt.Values.Everywhere.OccursIn(
+                JsonSerializer.Serialize(version, ContractsJson.Options)
+            )
+        )
+            attempt.ReportDoubt(
+                DeletionKinds.Dataset,
+                $"{version.Id}",
+                "a value is part of its name, a column name or a longer identifier; erase that identifier, or delete the version"
             );
         else
             _clean.Add((version.Id, version.CreatedAt));
@@ -258,45 +276,26 @@ internal sealed class DatasetErasure(
         await Grain(version.Id).ReplaceVersionAsync(rewritten, version.ErasedAt, cancellationToken);
     }
 
-    /// <summary>Returns the positions of the predictions for erased rows, if a scoring job did not copy their identifiers.</summary>
-    private async Task<HashSet<long>> FindScoredRowsAsync(
-        ErasureAttempt attempt,
+    /// <summary>Returns the positions of the rows that keys lead to, and reports those that cannot be decided.</summary>
+    private async Task<HashSet<long>> FindDerivedRowsAsync(
+        RowTrace trace,
         DatasetManifest version,
         CancellationToken cancellationToken
     )
     {
-        if (
-            version.Lineage is not { } scored
-            || version.Schema.Any(column => attempt.Values.Names(column.Name))
-            || !attempt.Includes(scored.Input.Name)
-            || version.ErasedBy == attempt.Record.Id
-        )
+        if (version.Lineage is { } scored)
+            ScoredRows.Report(trace, version, await GetAsync(scored.Input, cancellationToken));
+        if (trace.FindScored(version) is null && !trace.Map.Of(version).Any(key => key.IsTarget))
             return [];
 
-        if (await GetAsync(scored.Input, cancellationToken) is { } input)
-        {
-            var (positions, rows) = await shards.LocateAsync(
-                input,
-                scored.Split,
-                attempt.Values,
-                cancellationToken
-            );
-
-            // After an interrupted erasure, equal counts can stand for different rows.
-            if (rows == version.Rows && (version.ErasedBy ?? input.ErasedBy) == input.ErasedBy)
-                return positions;
-
-            var isDone =
-                positions.Count == 0
-                && !attempt.HasRead(LineageNodeIds.Of(input.Id), version.CreatedAt);
-            if (isDone)
-                return [];
-        }
-
-        attempt.OutOfReach.Add(
-            $"The predictions in {version.Id}, which have no identifier and cannot be matched to the rows of {scored.Input}."
+        var (positions, doubts) = await derived.JudgeAsync(
+            trace,
+            version,
+            _judged,
+            cancellationToken
         );
-        return [];
+        doubts.Report(trace.Attempt, DeletionKinds.Dataset, $"{version.Id}", "row");
+        return positions;
     }
 
     private static DatasetManifest RedactNotes(DatasetManifest version, ErasedValues values)
@@ -321,12 +320,7 @@ internal sealed class DatasetErasure(
     private Task<DatasetManifest?> GetAsync(
         DatasetVersionId id,
         CancellationToken cancellationToken
-    ) =>
-        GrainRetry.CallAsync(
-            () => Grain(id).GetStoredVersionAsync(id.Version, cancellationToken),
-            time,
-            cancellationToken
-        );
+    ) => grains.GetStoredVersionAsync(id, time, cancellationToken);
 
     private IDatasetErasureGrain Grain(DatasetVersionId id) =>
         grains.GetGrain<IDatasetErasureGrain>(id.Name);

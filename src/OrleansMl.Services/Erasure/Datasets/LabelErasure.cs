@@ -30,6 +30,7 @@ internal sealed class LabelErasure(
     public async Task RunAsync(
         ErasureAttempt attempt,
         DatasetManifest version,
+        HashSet<long> positions,
         CancellationToken cancellationToken
     )
     {
@@ -48,7 +49,13 @@ internal sealed class LabelErasure(
             if (!attempt.IsReadOnly)
                 await votes.ClearAsync(name, cancellationToken);
 
-            var rows = await FindRowsAsync(labeling, version, attempt.Values, cancellationToken);
+            var rows = await FindRowsAsync(
+                labeling,
+                version,
+                attempt.ValuesInRows(version.Id.Name),
+                positions,
+                cancellationToken
+            );
             if (rows.Count == 0)
                 continue;
 
@@ -73,6 +80,7 @@ internal sealed class LabelErasure(
         LabelingSnapshot labeling,
         DatasetManifest version,
         ErasedValues values,
+        HashSet<long> positions,
         CancellationToken cancellationToken
     )
     {
@@ -85,10 +93,14 @@ internal sealed class LabelErasure(
             return rows;
 
         var eraser = new RowEraser(values, schema);
-        foreach (
-            var shard in version.Shards.Where(shard => _done.Add((labeling.Name, shard.Artifact)))
-        )
-            await shards.ReadAsync(artifacts, shard, schema, Add, cancellationToken);
+        var first = 0L;
+        foreach (var shard in version.Shards)
+        {
+            if (_done.Add((labeling.Name, shard.Artifact)) || positions.Count > 0)
+                await shards.ReadAsync(artifacts, shard, schema, Add, cancellationToken);
+            else
+                first += shard.Rows;
+        }
         return rows;
 
         void Add(DatasetBatch batch)
@@ -101,8 +113,9 @@ internal sealed class LabelErasure(
                         key.ConvertAll(i => batch.Columns[i]),
                         batch.Rows
                     )
-                    .Where((_, row) => erased[row])
+                    .Where((_, row) => erased[row] || positions.Contains(first + row))
             );
+            first += batch.Rows;
         }
     }
 }

@@ -14,13 +14,14 @@ namespace OrleansMl.Services.Erasure.Datasets;
 /// </summary>
 internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards shards)
 {
-    private readonly Dictionary<string, RowEraser> _searched = [];
+    private readonly Dictionary<string, (RowEraser Erased, RowEraser Others)> _searched = [];
     private readonly Dictionary<(string Key, DatasetShard Shard), DatasetShard> _rewritten = [];
     private readonly List<string> _summarized = [];
     private DatasetStatistics? _statistics;
 
     /// <summary>Counts the rows to remove, including those at some positions, and the cells to redact.</summary>
-    public async Task<(long Rows, long Cells, List<string> Columns)> CountAsync(
+    /// <returns>That, and what only <see cref="ErasedValues.Everywhere"/> matches in the rest.</returns>
+    public async Task<(Matches Erased, Matches Others)> CountAsync(
         DatasetManifest version,
         ErasedValues values,
         HashSet<long> positions,
@@ -28,24 +29,40 @@ internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards sha
     )
     {
         DatasetColumn[] columns = [.. version.Schema.Where(RowEraser.IsSearchable)];
-        List<RowEraser> found = [];
-        foreach (var (shard, key, first) in Enumerate(version, positions))
+        List<(RowEraser Erased, RowEraser Others)> found = [];
+        foreach (var (shard, key, first) in Enumerate(version, values, positions))
         {
-            if (!_searched.TryGetValue(key, out var eraser))
+            if (!_searched.TryGetValue(key, out var erasers))
             {
-                eraser = new(values, columns);
-                var filter = CreateFilter(eraser, positions, first, cancellationToken);
-                await ReadAsync(shard, columns, batch => filter(batch), cancellationToken);
+                erasers = (new(values, columns), new(values.Everywhere, columns));
+                var filter = CreateFilter(erasers.Erased, positions, first, cancellationToken);
+                await ReadAsync(
+                    shard,
+                    columns,
+                    batch =>
+                    {
+                        var kept = filter(batch);
+                        if (values.Everywhere != values && kept.Rows > 0)
+                            erasers.Others.Apply(kept);
+                    },
+                    cancellationToken
+                );
             }
-            _searched[key] = eraser;
-            found.Add(eraser);
+            _searched[key] = erasers;
+            found.Add(erasers);
         }
 
         return (
-            found.Sum(shard => shard.RemovedRows),
-            found.Sum(shard => shard.RedactedCells),
-            [.. found.SelectMany(shard => shard.Columns).Distinct()]
+            Sum(found.ConvertAll(shard => shard.Erased)),
+            Sum(found.ConvertAll(shard => shard.Others))
         );
+
+        static Matches Sum(List<RowEraser> shards) =>
+            new(
+                shards.Sum(shard => shard.RemovedRows),
+                shards.Sum(shard => shard.RedactedCells),
+                [.. shards.SelectMany(shard => shard.Columns).Distinct()]
+            );
     }
 
     /// <summary>Returns a version's shards without what <see cref="CountAsync"/> has found.</summary>
@@ -57,9 +74,9 @@ internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards sha
     )
     {
         List<DatasetShard> kept = [];
-        foreach (var (shard, key, first) in Enumerate(version, positions))
+        foreach (var (shard, key, first) in Enumerate(version, values, positions))
         {
-            var found = _searched[key];
+            var found = _searched[key].Erased;
             if (found.RemovedRows == shard.Rows)
                 continue;
 
@@ -115,42 +132,6 @@ internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards sha
         return await DedicatedThread.RunAsync(statistics.ToStatistics, cancellationToken);
     }
 
-    /// <summary>Returns the positions of the erased rows among those of a split, and the split's size.</summary>
-    public async Task<(HashSet<long> Positions, long Rows)> LocateAsync(
-        DatasetManifest version,
-        string? split,
-        ErasedValues values,
-        CancellationToken cancellationToken
-    )
-    {
-        HashSet<long> positions = [];
-        if ((await CountAsync(version, values, [], cancellationToken)).Rows == 0)
-            return (
-                positions,
-                version
-                    .Statistics.Where(part => (split ?? part.Split) == part.Split)
-                    .Sum(part => part.Rows)
-            );
-
-        DatasetColumn[] columns = [.. version.Schema.Where(RowEraser.IsSearchable)];
-        var eraser = new RowEraser(values, columns);
-        var rows = 0L;
-        foreach (var shard in version.Shards)
-            await ReadAsync(shard, columns, Locate, cancellationToken);
-        return (positions, rows);
-
-        void Locate(DatasetBatch batch)
-        {
-            var erased = eraser.FindRows(batch);
-            foreach (var row in batch.RowsOf(split))
-            {
-                if (erased[row])
-                    positions.Add(rows);
-                rows++;
-            }
-        }
-    }
-
     private static Func<DatasetBatch, DatasetBatch> CreateFilter(
         RowEraser eraser,
         HashSet<long> positions,
@@ -170,16 +151,22 @@ internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards sha
 
     private static IEnumerable<(DatasetShard Shard, string Key, long First)> Enumerate(
         DatasetManifest version,
+        ErasedValues values,
         HashSet<long> positions
     )
     {
+        var ordered = new SortedSet<long>(positions);
         var types = HashOf(version.Schema);
         var first = 0L;
         foreach (var shard in version.Shards)
         {
+            var start = first;
+            var rows = ordered
+                .GetViewBetween(start, start + Math.Max(0, shard.Rows - 1))
+                .Select(position => $"{position - start}");
             yield return (
                 shard,
-                $"{shard.Artifact} {(positions.Count == 0 ? types : $"{version.Id} {first}")}",
+                $"{shard.Artifact} {values.Everywhere == values} {Derivations.HashOf(rows.Prepend(types))}",
                 first
             );
             first += shard.Rows;
@@ -196,4 +183,6 @@ internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards sha
         Action<DatasetBatch> read,
         CancellationToken cancellationToken
     ) => shards.ReadAsync(artifacts, shard, columns, read, cancellationToken);
+
+    public sealed record Matches(long Rows, long Cells, List<string> Columns);
 }

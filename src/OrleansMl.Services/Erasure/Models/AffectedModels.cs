@@ -61,6 +61,8 @@ internal sealed class AffectedModels(
             if (reason is not null)
             {
                 Add(attempt, version.Id, reason);
+                mentions.ClaimOther(DeletionKinds.Model, $"{version.Id}");
+                mentions.ClaimOther(DeletionKinds.Run, $"{version.Lineage.Run}");
                 copies.TryAdd(version.Onnx, $"is a copy of {version.Id}");
                 await DropJudgedAsync(attempt, version, cancellationToken);
             }

@@ -78,7 +78,7 @@ internal sealed class ModelReplacement(
         var model = attempt.State.Models[$"{version}"];
         attempt.State.Models[$"{version}"] = model with
         {
-            Notes = [.. model.Notes.Union([attempt.Values.Redact(note)])],
+            Notes = [.. model.Notes.Union([attempt.Values.Everywhere.Redact(note)])],
         };
     }
 

@@ -1,0 +1,172 @@
+"""An erasure's receipt is true. OML_TEST_SEED chooses the first world, and OML_TEST_SEEDS how many."""
+
+import json
+import os
+import re
+import sqlite3
+import struct
+from contextlib import closing
+
+import pandas as pd
+import pytest
+from erasure_cluster import forms
+from erasure_planting import call
+from erasure_world import FEATURES, NEVER, World
+from learner_cases import SETTINGS
+from silos import Silo
+
+import orleansml
+
+FIRST_SEED = int(os.environ.get("OML_TEST_SEED", "1"))
+SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("OML_TEST_SEEDS", "4")))
+
+pytestmark = pytest.mark.filterwarnings("ignore::orleansml.OrleansMlWarning")
+
+
+@pytest.fixture(scope="module")
+def silo(tmp_path_factory):
+    started = Silo.start(tmp_path_factory.mktemp("silo") / "data", SETTINGS)
+    yield started
+    started.stop()
+
+
+def query(silo, statement, *parameters):
+    with closing(sqlite3.connect(silo.data / "oml.db", timeout=30)) as database:
+        return database.execute(statement, parameters).fetchall()
+
+
+def find_marks(marks, content):
+    """Returns the marks that some bytes hold, as text or as binary numbers."""
+    texts = set(re.findall(rb"(?<![\d.])\d{7}\.5(?!\d)", content))
+    return [mark for mark in marks if str(mark).encode() in texts or struct.pack("<d", mark) in content]
+
+
+def read_rows(world):
+    """Returns the rows of each dataset version, topic and model, by the name that a receipt gives it."""
+    silo, prefix, places = world.silo, f"{world.project}.%", {}
+    versions = "SELECT GrainIdExtensionString FROM OrleansStorage WHERE GrainTypeString = 'dataset-version'"
+    for (version,) in query(silo, f"{versions} AND PayloadBinary NOTNULL AND GrainIdExtensionString LIKE ?", prefix):
+        places["dataset", version] = [str(row) for row in world.client.export_dataset(version).to_dict("records")]
+
+    for topic, *event in query(silo, "SELECT * FROM oml_event WHERE topic LIKE ? ORDER BY part, position", prefix):
+        places.setdefault(("topic", topic), []).append(str(event))
+    marks = world.marks(own=True) + world.marks(own=False)
+    keys = "SELECT topic, entity, state FROM oml_learner_key WHERE topic LIKE ? ORDER BY entity"
+    for topic, key, state in query(silo, keys, prefix):
+        places["topic", topic] += [f"key {key} has {mark}" for mark in find_marks(marks, state)]
+
+    predictions = "SELECT model, id, item, inputs, actual FROM oml_quality_prediction WHERE model LIKE ? ORDER BY 2, 3"
+    for model, *prediction in query(silo, predictions, prefix):
+        places.setdefault(("predictions", model), []).append(str(prediction))
+    return places
+
+
+def search_storage(silo, marks):
+    """Returns the tables and files that hold a mark."""
+    contents = [(str(path), path.read_bytes()) for path in silo.data.rglob("*") if path.is_file()]
+    for (table,) in query(silo, "SELECT name FROM sqlite_master WHERE type = 'table'"):
+        for row in query(silo, f'SELECT * FROM "{table}"'):
+            cells = [cell if isinstance(cell, bytes) else str(cell).encode() for cell in row]
+            contents += [(f"{table} {[cell[:40] for cell in cells[:7]]}", cell) for cell in cells]
+    return sorted({name for name, content in contents if any(find_marks(marks, form) for form in forms(content))})
+
+
+def resource_of(world, name):
+    return name.split("@")[0].removeprefix(f"{world.project}.")
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_persons_rows_are_gone_or_listed_and_all_others_are_unchanged(silo, seed, tmp_path):
+    world = World(silo, seed, tmp_path)
+    print(world.column, world.steps)
+    marks, before = world.marks(own=True), read_rows(world)
+
+    def is_own(row):
+        return bool(find_marks(marks, row.encode())) or f"'{world.column}': '{world.person}'" in row
+
+    receipt = world.client.erase(world.column, world.person, project=world.project)
+    after = read_rows(world)
+
+    listed = {(place["kind"], place["name"]) for place in receipt.raw["remaining"]}
+    for place, rows in before.items():
+        left = after.get(place, [])
+        assert [row for row in left if not is_own(row)] == [row for row in rows if not is_own(row)], place
+        assert place in listed or not any(map(is_own, left)), f"{place} keeps a row that the receipt does not list"
+    assert {resource_of(world, name) for _, name in listed & before.keys()} <= world.doubtful, receipt.raw["remaining"]
+    assert world.person not in json.dumps(receipt.raw)
+    assert not (listed and receipt.complete)
+
+    receipt = follow_advice(world, receipt, before.keys() & listed)
+    assert receipt.complete, (receipt.raw["remaining"], receipt.raw["models"])
+    assert search_storage(silo, marks) == []
+    assert search_storage(silo, world.marks(own=False))
+
+
+def follow_advice(world, receipt, listed):
+    """Deletes what may be the person's, declares the products unrelated, and applies the erasure again."""
+    resources = {resource_of(world, name) for _, name in listed}
+    if resources & {"loop", "loop-outcomes"}:
+        world.client.delete("flow", world.name("loop-retraining"), force=True, purge=True)
+        world.client.delete("model", world.name("loop"), force=True, purge=True)
+    for kind, name in listed:
+        if kind != "predictions" and resource_of(world, name) not in {"products", "stock"}:
+            world.silo.http("DELETE", f"/api/v1/resources/{kind}/{name}?force=true&purge=true")
+
+    (record,) = [each for each in world.client.list_erasures() if each["id"] == receipt.id]
+    others = [place["name"] for place in receipt.raw["remaining"] if "outside the named columns" in place["detail"]]
+    return world.client.apply_erasure(record, retrain=True, delete_models=True, unrelated=others)
+
+
+def test_the_key_of_an_erased_row_leads_to_its_outcome_and_to_the_versions_that_learned_it(silo):
+    client = orleansml.Client(silo.url, silo.key)
+    call(silo, "POST", "projects", {"name": "keys"})
+    cases = pd.DataFrame({"order": range(160), "email": [f"p{i}@example.com" for i in range(160)], "x": range(160)})
+    cases["y"] = cases.x * 2.5
+    client.import_dataset("keys.orders", cases[::2])
+    client.train({"model": "keys.loop", "dataset": "keys.orders", "model_type": "trees"} | FEATURES, progress=False)
+    client.retrain("keys.loop", continuous=True, key="order", min_outcomes=NEVER)
+    client.predict("keys.loop", cases[1::2].drop(columns="y"), ids=True)
+    client.report_outcomes("keys.loop", cases[1::2], key="order", actual="y")
+    client.retrain("keys.loop")
+    client.append_dataset("keys.orders", cases[1:100:2])
+
+    receipt = client.erase("email", "p7@example.com", project="keys")
+
+    outcomes = client.export_dataset("keys.loop-outcomes")
+    assert sorted(outcomes.order.astype(int)) == [order for order in range(160) if order != 7]
+    assert list(receipt.models.reason) == ["was trained on data/keys.loop-outcomes@2"]
+    assert [detail.split(",")[0] for detail in receipt.remaining.detail] == [
+        "30 stored predictions without email",
+        "30 rows without email",
+    ]
+
+    client.append_dataset("keys.orders", cases[101::2])
+    (record,) = [each for each in client.list_erasures() if each["id"] == receipt.id]
+    assert client.apply_erasure(record).remaining.empty
+
+
+def test_one_receipt_proves_a_request_however_often_it_is_applied(silo):
+    client = orleansml.Client(silo.url, silo.key)
+    call(silo, "POST", "projects", {"name": "once"})
+    ids = ["C-204817", "C-204818"]
+    products = pd.DataFrame({"sku": ids, "price": [1, 2]})
+    client.import_dataset("once.customers", pd.DataFrame({"customerId": ids, "bought": ids[::-1]}))
+    client.import_dataset("once.gifts", pd.DataFrame({"receiver": ids}))
+    client.import_dataset("once.products", products)
+
+    def run(*arguments):
+        done = silo.oml("erasure", *arguments, "--json", check=False)
+        return done.returncode, json.loads(done.stdout)
+
+    code, first = run("create", "--column", "customer_id", ids[0], "--project", "once", "--id", "ticket")
+    assert [place["name"] for place in first["remaining"]] == ["once.customers@1", "once.gifts@1", "once.products@1"]
+    assert (code, run("show", "once.ticket")) == (1, (1, first))
+
+    unrelated = ["--unrelated", "once.products", "--unrelated", "once.customers@1"]
+    code, (final,) = run("apply", "once.ticket", "--match", "everywhere", *unrelated)
+    assert (code, run("show", "once.ticket")) == (0, (0, final))
+    assert (final["id"], final["requestedAt"]) == (first["id"], first["requestedAt"])
+    assert [place["name"] for place in final["erased"]] == ["once.customers@1", "once.gifts@1"]
+    assert any(note.startswith("Declared unrelated: dataset once.products@1") for note in final["outOfReach"])
+    assert client.export_dataset("once.customers").to_numpy().tolist() == [ids[::-1]]
+    assert client.append_dataset("once.products", products).rows == 4
