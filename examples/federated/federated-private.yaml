@@ -1,5 +1,4 @@
-# DP-FTRL with 1,000 devices. For Poisson sampling, use this cohort and remove 'mechanism':
-#   cohort: { selection: poisson, rate: 0.1, size: 100, quorum: 50 }
+# DP-FTRL with 1,000 devices.
 name: fashion-private
 model: { start: fashion-linear, register_as: fashion-private }
 cohort: { size: 100, quorum: 100, overprovision: 1, sit_out_rounds: 9 }

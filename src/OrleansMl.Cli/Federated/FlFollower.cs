@@ -55,7 +55,7 @@ internal static class FlFollower
         if (!session.Json || !eachChange)
             session.Result(last, () => Finish(session, last));
         WriteNotes(last);
-        FlText.NoteResampling(session, last);
+        FlText.NoteFailedRounds(session, last);
         return last.Phase == FederatedJobPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
 
         void WriteNotes(FederatedJobSnapshot change)

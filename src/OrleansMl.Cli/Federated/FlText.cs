@@ -26,10 +26,10 @@ internal static class FlText
             session.Note($"note: {note}");
     }
 
-    /// <summary>Writes a note to standard error if the quorum affects the reported ε.</summary>
-    public static void NoteResampling(CliSession session, FederatedJobSnapshot job)
+    /// <summary>Writes a note to standard error if failed rounds affect the reported ε.</summary>
+    public static void NoteFailedRounds(CliSession session, FederatedJobSnapshot job)
     {
-        if (FederatedNotes.DescribeResampling(job) is { } note)
+        if (FederatedNotes.DescribeFailedRounds(job) is { } note)
             session.Note($"note: {note}");
     }
 
@@ -67,7 +67,7 @@ internal static class FlText
             session.Line(
                 $"privacy: ε {TextFormat.Number(privacy.Epsilon)} spent at δ {privacy.Delta:0.##E+0}"
             );
-        NoteResampling(session, job);
+        NoteFailedRounds(session, job);
         if (job.Error is not null)
             session.Line(
                 job.Phase switch

@@ -9,6 +9,6 @@ public enum CohortSelection
     /// <summary>A fixed number of devices is sampled from all eligible devices. Sampled reserves replace those that do not check in.</summary>
     Sample = 1,
 
-    /// <summary>Each eligible device is sampled independently of all other devices, which is required for privacy amplification by sampling.</summary>
+    /// <summary>Each eligible device is sampled independently of all other devices.</summary>
     Poisson = 2,
 }

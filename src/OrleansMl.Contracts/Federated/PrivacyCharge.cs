@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>An entry in a job's privacy accounting. One entry covers consecutive rounds with the same noise multiplier and sampling rate.</summary>
+/// <summary>An entry in a job's privacy accounting. One entry covers consecutive rounds with the same noise multiplier.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PrivacyCharge")]
 public sealed record PrivacyCharge
@@ -9,21 +9,13 @@ public sealed record PrivacyCharge
     [Id(0)]
     public required double Noise { get; init; }
 
-    /// <summary>The sampling probability of each device, above 0 and at most 1.</summary>
+    /// <summary>The probability that a device is assumed to be in a round. It is always 1, because sampling is not secret.</summary>
     [Id(1)]
     public required double Rate { get; init; }
 
     /// <summary>The number of rounds.</summary>
     [Id(2)]
     public required long Rounds { get; init; }
-
-    /// <summary>
-    /// The probability, from 0 to 1, that a device does not benefit from privacy amplification in a round. Sampling normally amplifies privacy by hiding
-    /// whether a device took part. A device loses that protection if the round would have had too few devices without it. The probability
-    /// is averaged over the rounds.
-    /// </summary>
-    [Id(3)]
-    public double UnamplifiedProbability { get; init; }
 
     /// <summary>
     /// For rounds with correlated noise, one device's largest influence on all of them together, as a multiple of the clipping norm. Null

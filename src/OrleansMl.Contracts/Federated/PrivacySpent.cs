@@ -14,7 +14,7 @@ public sealed record PrivacySpent
     public required double Delta { get; init; }
 
     /// <summary>
-    /// The noise and sampling settings of past rounds, from which ε is computed. After a restart, the privacy accountant recomputes ε from
+    /// The noise settings of past rounds, from which ε is computed. After a restart, the privacy accountant recomputes ε from
     /// these records.
     /// </summary>
     [Id(2)]

@@ -74,10 +74,6 @@ public sealed record RoundPlan
     [Id(16)]
     public IReadOnlyList<ArtifactId> Earlier { get; init; } = [];
 
-    /// <summary>Whether the round only counts the devices that respond. Its updates are neither summed nor unmasked.</summary>
-    [Id(17)]
-    public bool IsRehearsal { get; init; }
-
     /// <summary>Returns the response to a check-in that got a place in this round.</summary>
     public CheckInResponse ToTask(string task, long device, DateTimeOffset now) =>
         new()

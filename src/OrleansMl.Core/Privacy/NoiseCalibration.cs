@@ -1,5 +1,3 @@
-using OrleansMl.Contracts.Federated;
-
 namespace OrleansMl.Core.Privacy;
 
 /// <summary>Calibrates noise to a privacy budget.</summary>
@@ -17,7 +15,6 @@ public static class NoiseCalibration
     /// <param name="delta">Above 0, below 1.</param>
     /// <param name="rate">As for <see cref="IPrivacyAccountant.Add"/>.</param>
     /// <param name="rounds">At least 1.</param>
-    /// <param name="unamplified">As for <see cref="PrivacyCharge.UnamplifiedProbability"/>.</param>
     /// <returns>The noise's standard deviation divided by the largest contribution.</returns>
     /// <exception cref="ArgumentException">The accountant is unknown, or no noise below a million suffices.</exception>
     public static double FindNoise(
@@ -25,8 +22,7 @@ public static class NoiseCalibration
         double epsilon,
         double delta,
         double rate,
-        long rounds,
-        double unamplified = 0
+        long rounds
     )
     {
         if (!(epsilon > 0))
@@ -37,25 +33,13 @@ public static class NoiseCalibration
             );
         ArgumentOutOfRangeException.ThrowIfLessThan(rounds, 1);
         double EpsilonOf(double noise) =>
-            PrivacyAccountants.GetEpsilon(
-                accountant,
-                [
-                    new PrivacyCharge
-                    {
-                        Noise = noise,
-                        Rate = rate,
-                        Rounds = rounds,
-                        UnamplifiedProbability = unamplified,
-                    },
-                ],
-                delta
-            );
+            PrivacyAccountants.Create(accountant).Add(noise, rate, rounds).Epsilon(delta);
 
         // PLD is tight but slow, so use the RDP result as the search's upper bound.
         var start =
             accountant == PrivacyAccountants.Rdp
                 ? 1.0
-                : FindNoise(PrivacyAccountants.Rdp, epsilon, delta, rate, rounds, unamplified);
+                : FindNoise(PrivacyAccountants.Rdp, epsilon, delta, rate, rounds);
         return Search(start, epsilon, EpsilonOf) is var found && double.IsFinite(found)
             ? found
             : throw new ArgumentException(

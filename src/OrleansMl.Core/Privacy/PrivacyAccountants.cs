@@ -24,17 +24,7 @@ public static class PrivacyAccountants
             ),
         };
 
-    /// <summary>One that has seen the rounds of a job, without the cost of a quorum, which <see cref="GetEpsilon"/> adds.</summary>
-    /// <exception cref="ArgumentException">The name is unknown.</exception>
-    public static IPrivacyAccountant Create(string name, IEnumerable<PrivacyCharge> charges)
-    {
-        ArgumentNullException.ThrowIfNull(charges);
-        return charges.Aggregate(Create(name), static (sum, charge) =>
-            sum.Add(charge.Noise, charge.Rate, charge.Rounds)
-        );
-    }
-
-    /// <summary>Returns an upper bound on the ε of a job's rounds.</summary>
+    /// <summary>Returns an upper bound on the ε of a job's rounds, for a device that is known to have been in all of them.</summary>
     /// <exception cref="ArgumentException">The name is unknown.</exception>
     public static double GetEpsilon(string name, IReadOnlyList<PrivacyCharge> charges, double delta)
     {
@@ -48,21 +38,9 @@ public static class PrivacyAccountants
             return Create(name).Add(1 / Math.Sqrt(precision), rate: 1, steps: 1).Epsilon(delta);
         }
 
-        var unamplified = charges.Sum(static c => c.UnamplifiedProbability * c.Rounds);
-        if (unamplified == 0)
-            return Create(name, charges).Epsilon(delta);
-
-        var mixture = charges
-            .Aggregate(RdpAccountant.Empty, static (sum, c) =>
-                sum.AddMixture(c.Noise, c.Rate, c.Rounds, c.UnamplifiedProbability)
-            )
+        return charges
+            .Aggregate(Create(name), static (sum, c) => sum.Add(c.Noise, rate: 1, c.Rounds))
             .Epsilon(delta);
-
-        // If rounds without amplification are rare, it can be cheaper to subtract their probability from δ.
-        var remaining = delta - unamplified;
-        return remaining >= PldAccountant.MinDelta
-            ? Math.Min(mixture, Create(name, charges).Epsilon(remaining))
-            : mixture;
     }
 
     internal static void Check(double noise, double rate, long steps)

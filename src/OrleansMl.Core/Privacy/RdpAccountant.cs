@@ -18,28 +18,21 @@ public sealed class RdpAccountant : IPrivacyAccountant
         1_024,
     ];
 
-    private readonly ImmutableList<(SampledGaussian Round, long Steps, double Unamplified)> _rounds;
+    private readonly ImmutableList<(SampledGaussian Round, long Steps)> _rounds;
 
-    private RdpAccountant(ImmutableList<(SampledGaussian, long, double)> rounds) =>
+    private RdpAccountant(ImmutableList<(SampledGaussian, long)> rounds) =>
         _rounds = rounds;
 
     /// <summary>No rounds yet.</summary>
     public static RdpAccountant Empty { get; } = new([]);
 
     /// <inheritdoc/>
-    public IPrivacyAccountant Add(double noise, double rate, long steps) =>
-        AddMixture(noise, rate, steps, unamplified: 0);
-
-    /// <summary>
-    /// Adds steps that each have a sampling rate of 1 with probability <paramref name="unamplified"/>. The moments of a mixture are
-    /// at most the weighted mean of its components' moments, because they are jointly convex.
-    /// </summary>
-    internal RdpAccountant AddMixture(double noise, double rate, long steps, double unamplified)
+    public IPrivacyAccountant Add(double noise, double rate, long steps)
     {
         PrivacyAccountants.Check(noise, rate, steps);
         return steps == 0
             ? this
-            : new(_rounds.Add((new SampledGaussian(noise, rate), steps, unamplified)));
+            : new(_rounds.Add((new SampledGaussian(noise, rate), steps)));
     }
 
     /// <inheritdoc/>
@@ -73,7 +66,7 @@ public sealed class RdpAccountant : IPrivacyAccountant
         SampledGaussian? last = null;
         double sum = 0,
             divergence = 0;
-        foreach (var (round, steps, unamplified) in _rounds)
+        foreach (var (round, steps) in _rounds)
         {
             // Most rounds have the same parameters as the previous one.
             if (round != last)
@@ -81,19 +74,8 @@ public sealed class RdpAccountant : IPrivacyAccountant
                 last = round;
                 divergence = round.LogMoment(order) / (order - 1);
             }
-            sum +=
-                steps
-                * (unamplified > 0 ? Mix(order, divergence, round.Noise, unamplified) : divergence);
+            sum += steps * divergence;
         }
         return sum;
-    }
-
-    private static double Mix(double order, double divergence, double noise, double unamplified)
-    {
-        var sampled = Math.Log(1 - unamplified) + (divergence * (order - 1));
-        var full = Math.Log(unamplified) + (order * (order - 1) / (2 * noise * noise));
-        var larger = Math.Max(sampled, full);
-        var sum = Math.Exp(sampled - larger) + Math.Exp(full - larger);
-        return (larger + Math.Log(sum)) / (order - 1);
     }
 }

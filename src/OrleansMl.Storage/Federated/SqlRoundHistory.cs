@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Upgrades;
 
 namespace OrleansMl.Storage.Federated;
 
@@ -26,7 +27,7 @@ internal sealed class SqlRoundHistory(Database database) : IRoundHistory
         await database.QueryAsync(
             "read rounds",
             "SELECT record FROM oml_federated_round WHERE job = @job AND round >= @from ORDER BY round LIMIT @limit",
-            row => DatabaseText.Parse<RoundRecord>(row.GetString(0)),
+            row => AmplifiedEpsilonUpgrade.Restate(DatabaseText.Parse<RoundRecord>(row.GetString(0))),
             cancellationToken,
             ("job", job),
             ("from", from),

@@ -18,6 +18,7 @@ internal static class StateUpgrades
         ("FederatedJobState", DocumentStateUpgrades.OfFederatedJob),
         ("DatasetVersionState", DatasetEncodingUpgrade.Apply),
         ("FederatedJobState", FederatedRoundUpgrade.Apply),
+        ("FederatedJobState", AmplifiedEpsilonUpgrade.Apply),
         ("ModelTrafficState", CanaryRollbackUpgrade.Apply),
         ("ModelVersionState", RejectedPromotionUpgrade.Apply),
         ("WorkPoolState", WorkPoolUpgrade.Apply),

@@ -260,24 +260,34 @@ public sealed class FlCommandTests
     [Theory]
     [InlineData("show")]
     [InlineData("watch")]
-    public async Task Resampled_cohorts_get_a_note_about_epsilon(string verb)
+    public async Task Charged_failed_rounds_get_a_note_about_epsilon(string verb)
     {
         await using var gateway = await FakeGateway.StartAsync();
-        var job = Job(FederatedJobPhase.Succeeded, 7) with { ResampledCohorts = 6 };
-        var privacy = new PrivacySpec { Type = PrivacyKind.Central, Epsilon = 8 };
-        var cohort = new CohortSpec { Selection = CohortSelection.Poisson, Rate = 0.3 };
+        var job = Job(FederatedJobPhase.Succeeded, 7) with { SucceededRounds = 1 };
+        var charge = new PrivacyCharge
+        {
+            Noise = 2,
+            Rate = 1,
+            Rounds = 7,
+        };
+        var spent = new PrivacySpent
+        {
+            Epsilon = 7,
+            Delta = 1e-6,
+            Charges = [charge],
+        };
         gateway.OnJson(
             "GET",
             $"{Root}/phones",
             job with
             {
-                Spec = job.Spec with { Privacy = privacy, Cohort = cohort },
+                Privacy = spent,
             }
         );
 
         var run = await CliRun.Of(gateway, "federated-job", verb, "phones");
 
-        Assert.StartsWith("note: 6 cohorts were below the quorum", run.Error);
+        Assert.StartsWith("note: 6 of the job's rounds failed and used privacy budget", run.Error);
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class PrivacyBudgetTests
 
     [Theory]
     [InlineData(PrivacyKind.Central, CohortSelection.Sample, 0, 0, 0)]
-    [InlineData(PrivacyKind.Central, CohortSelection.Poisson, 1, 0, 0)]
+    [InlineData(PrivacyKind.Central, CohortSelection.Poisson, 0, 0, 0)]
     [InlineData(PrivacyKind.Local, CohortSelection.Arrival, 1, RoundRho, 0)]
     [InlineData(PrivacyKind.Local, CohortSelection.Sample, 1, RoundRho, RoundRho)]
     public async Task A_failed_round_is_charged_unless_it_cannot_have_revealed_anything(
@@ -49,7 +49,7 @@ public sealed class PrivacyBudgetTests
         Assert.Equal(
             chargedRounds > 0,
             FederatedNotes
-                .DescribeResampling(job)
+                .DescribeFailedRounds(job)
                 ?.Contains("used privacy budget", StringComparison.Ordinal)
                 is true
         );

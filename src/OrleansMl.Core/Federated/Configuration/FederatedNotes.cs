@@ -22,32 +22,20 @@ public static class FederatedNotes
         return [.. Aggregation(spec), .. Privacy(spec)];
     }
 
-    /// <summary>Returns a message if failed rounds or resampled cohorts have raised the job's ε; otherwise null.</summary>
-    public static string? DescribeResampling(FederatedJobSnapshot job)
+    /// <summary>Returns a message if failed rounds have raised the job's ε; otherwise null.</summary>
+    public static string? DescribeFailedRounds(FederatedJobSnapshot job)
     {
         ArgumentNullException.ThrowIfNull(job);
-        var isAmplified = FederatedPlanner.IsAmplified(job.Spec);
         var succeeded = job.SucceededRounds + job.MeasuredRounds;
         var failed = (job.LastRound?.Round ?? 0) - succeeded - job.UnchargedRounds;
         var charged = (job.Privacy?.Charges.Sum(charge => charge.Rounds) ?? 0) - succeeded;
 
         // A stored job's charges may lack failed rounds, and cannot be corrected afterwards.
-        if (
-            failed > charged
-            && failed > 0
-            && (isAmplified || job.Spec.Privacy is { Type: PrivacyKind.Local })
-        )
+        if (failed > charged && failed > 0 && job.Spec.Privacy is { Type: PrivacyKind.Local })
             return $"{failed - charged:N0} of the job's rounds failed and are not included in the reported ε, which may therefore be too low.";
-        if (charged > 0)
-            return $"{charged:N0} of the job's rounds failed and used privacy budget. The reported ε includes this cost, so the job may stop early. Lower cohort.quorum, or pause the job while its devices are offline.";
-        if (!isAmplified || job.ResampledCohorts == 0)
-            return null;
-
-        var cohorts =
-            job.ResampledCohorts == 1
-                ? "1 cohort was below the quorum and was"
-                : $"{job.ResampledCohorts:N0} cohorts were below the quorum and were";
-        return $"{cohorts} sampled again. Resampling a cohort costs extra privacy budget. The reported ε includes this cost, so the job may stop early. Lower cohort.quorum.";
+        return charged > 0
+            ? $"{charged:N0} of the job's rounds failed and used privacy budget. The reported ε includes this cost, so the job may stop early. Lower cohort.quorum, or pause the job while its devices are offline."
+            : null;
     }
 
     /// <summary>Lists what the devices of declined check-ins lacked, most frequent first. Returns null if none were declined.</summary>
@@ -102,13 +90,6 @@ public static class FederatedNotes
             yield return "evaluation.devices_every produces no metrics, because secure aggregation and differential privacy hide the devices' metrics. To measure the model, use 'evaluation.source: devices' or evaluation.dataset.";
         if (spec is { Secure: not null, Privacy.Mechanism: NoiseMechanism.Ftrl })
             yield return "With 'mechanism: ftrl', the cluster adds the noise. Secure aggregation hides each device's update from the cluster, but not their exact sum.";
-
-        if (
-            spec.Privacy is { Type: PrivacyKind.Central }
-            && spec.Cohort is { Selection: CohortSelection.Poisson, Rate: < 1 }
-            && spec.Seed != 0
-        )
-            yield return "The reported epsilon may be too low. It assumes that nobody knows which devices are sampled, but the job's seed makes the sampling predictable. Remove the seed.";
 
         if (
             spec.Privacy is { Type: PrivacyKind.Central }

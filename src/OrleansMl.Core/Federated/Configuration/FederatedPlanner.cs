@@ -6,10 +6,12 @@ using OrleansMl.Core.Privacy;
 namespace OrleansMl.Core.Federated.Configuration;
 
 /// <summary>Plans a job against its privacy budget. The accountants are CPU-bound, so do not call it on a grain's thread.</summary>
+/// <remarks>
+/// No job is credited with privacy amplification by sampling, which holds only for those who cannot learn who was sampled. The operator,
+/// readers of a device's record, a backend that relays devices, neighbors in a secure sum and observers of the network all can.
+/// </remarks>
 public static class FederatedPlanner
 {
-    // The number of devices is unknown when the noise is calibrated. This allows for up to 5% of the cohorts being sampled again.
-    private const double MinOpeningProbability = 0.95;
     private const double TrainingPerStatistics = 3;
 
     /// <summary>Calibrates the noise so that all rounds fit the budget, unless the spec already sets it.</summary>
@@ -55,13 +57,11 @@ public static class FederatedPlanner
     /// <param name="spec">The job spec, with its noise set.</param>
     /// <param name="before">The privacy already spent, or null if none.</param>
     /// <param name="rounds">The number of additional training rounds, 0 or more.</param>
-    /// <param name="population">The number of eligible devices; 0 if it is not known yet, which omits the cost of sampling a cohort again.</param>
     /// <param name="measurements">The number of additional evaluation and statistics rounds, whose noise is always independent.</param>
     public static PrivacySpent ComputePrivacySpent(
         FederatedSpec spec,
         PrivacySpent? before,
         int rounds,
-        long population = 0,
         int measurements = 0
     )
     {
@@ -76,23 +76,18 @@ public static class FederatedPlanner
         var independent = new PrivacyCharge
         {
             Noise = spec.Privacy.Noise,
-            Rate = Rate(spec),
+            Rate = 1,
             Rounds = rounds + measurements,
-            UnamplifiedProbability = GetUnamplifiedProbability(spec, population),
         };
         return Total(spec.Privacy, Add(charges, independent));
     }
 
     /// <summary>Computes the privacy spent after a training round that failed, but whose result may have been seen.</summary>
-    public static PrivacySpent ComputeDiscarded(
-        FederatedSpec spec,
-        PrivacySpent? before,
-        long population
-    )
+    public static PrivacySpent ComputeDiscarded(FederatedSpec spec, PrivacySpent? before)
     {
         ArgumentNullException.ThrowIfNull(spec);
         if (spec.Privacy is not { Correlation: { } matrix } privacy)
-            return ComputePrivacySpent(spec, before, 1, population);
+            return ComputePrivacySpent(spec, before, 1);
 
         // The next round repeats this step of the correlated noise, so the discarded result is a separate release of that step.
         var sensitivity = CorrelatedNoise.RoundSensitivity(
@@ -115,7 +110,6 @@ public static class FederatedPlanner
         FederatedSpec spec,
         PrivacySpent? before,
         int max,
-        long population = 0,
         int done = 0
     )
     {
@@ -127,7 +121,7 @@ public static class FederatedPlanner
             var middle = least + ((tooMany - least) / 2);
             var evaluations = CountEvaluations(spec, done, done + middle);
             if (
-                ComputePrivacySpent(spec, before, middle, population, evaluations).Epsilon
+                ComputePrivacySpent(spec, before, middle, evaluations).Epsilon
                 <= spec.Privacy!.Epsilon
             )
                 least = middle;
@@ -184,13 +178,6 @@ public static class FederatedPlanner
         return (root * root) - DeviceRho(spec);
     }
 
-    /// <summary>Returns whether the job's ε relies on privacy amplification by sampling.</summary>
-    public static bool IsAmplified(FederatedSpec spec)
-    {
-        ArgumentNullException.ThrowIfNull(spec);
-        return spec.Privacy is not null && Rate(spec) < 1;
-    }
-
     private static double Calibrate(FederatedSpec spec, PrivacySpec privacy)
     {
         var rounds = spec.Stop.Rounds;
@@ -218,9 +205,8 @@ public static class FederatedPlanner
             privacy.Accountant,
             privacy.Epsilon,
             privacy.Delta,
-            Rate(spec),
-            rounds + measurements,
-            Math.Min(1, GetUnamplifiedProbability(spec, population: 0) / MinOpeningProbability)
+            rate: 1,
+            rounds + measurements
         );
     }
 
@@ -284,22 +270,6 @@ public static class FederatedPlanner
         return [correlated, .. charges.Where(charge => charge.Sensitivity is null)];
     }
 
-    /// <summary>Only Poisson sampling amplifies privacy; with first-come selection, a device may be in every round.</summary>
-    private static double Rate(FederatedSpec spec) =>
-        spec.Privacy!.Type is PrivacyKind.Central
-        && spec.Cohort.Selection is CohortSelection.Poisson
-            ? spec.Cohort.Rate
-            : 1;
-
-    private static double GetUnamplifiedProbability(FederatedSpec spec, long population) =>
-        IsAmplified(spec)
-            ? QuorumSampling.GetUnamplifiedProbability(
-                population,
-                spec.Cohort.Rate,
-                spec.Cohort.Quorum
-            )
-            : 0;
-
     private static IReadOnlyList<PrivacyCharge> Add(
         IReadOnlyList<PrivacyCharge> charges,
         PrivacyCharge next
@@ -308,17 +278,6 @@ public static class FederatedPlanner
         : charges.Count > 0
         && charges[^1].Sensitivity is null
         && charges[^1].Noise.Equals(next.Noise)
-        && charges[^1].Rate.Equals(next.Rate)
-            ? [.. charges.SkipLast(1), Merge(charges[^1], next)]
+            ? [.. charges.SkipLast(1), next with { Rounds = charges[^1].Rounds + next.Rounds }]
         : [.. charges, next];
-
-    // A round's Rényi divergence is concave in the probability, so the mean gives an upper bound.
-    private static PrivacyCharge Merge(PrivacyCharge last, PrivacyCharge next)
-    {
-        var rounds = last.Rounds + next.Rounds;
-        var unamplified =
-            (last.UnamplifiedProbability * last.Rounds)
-            + (next.UnamplifiedProbability * next.Rounds);
-        return next with { Rounds = rounds, UnamplifiedProbability = unamplified / rounds };
-    }
 }

@@ -198,10 +198,6 @@ internal sealed record FederatedJobState
     [Id(45)]
     public DateTimeOffset ReservesAt { get; init; }
 
-    /// <summary>Whether the next round is a rehearsal, because the last one showed too few devices for a round that costs budget.</summary>
-    [Id(46)]
-    public bool MustRehearse { get; init; }
-
     /// <summary>The number of failed rounds that cost no privacy budget.</summary>
     [Id(47)]
     public int UnchargedRounds { get; init; }

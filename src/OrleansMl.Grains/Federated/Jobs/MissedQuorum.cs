@@ -1,23 +1,16 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Core.Federated.Privacy;
 using OrleansMl.Services.Federated.Devices;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
-/// <summary>Explains why a round lacks updates, and decides whether that costs privacy budget.</summary>
+/// <summary>Explains why a round lacks updates.</summary>
 internal static class MissedQuorum
 {
     /// <summary>Returns how many devices of a sealed round reached a step of secure aggregation, or else sent an update.</summary>
     public static int CountDevices(FederatedJobState state, string step) =>
         state.Leaves.Sum(leaf => Math.Max(leaf.Updates, leaf.Steps.GetValueOrDefault(step)));
-
-    /// <summary>Checks whether a round was sealed so far below its quorum that it is not charged; see <see cref="QuorumSampling"/>.</summary>
-    public static bool IsFarShort(FederatedJobState state) =>
-        state.Leaves.Count > 0
-        && CountDevices(state, RoundSteps.Keys)
-            < QuorumSampling.GetChargedTurnout(state.Round!.Quorum);
 
     /// <summary>Begins the message of a job that lacks updates. It promises progress only if devices were merely absent.</summary>
     public static string Introduce(FederatedJobState state, RoundDeviceReports reports)

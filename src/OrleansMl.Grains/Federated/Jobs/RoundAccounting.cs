@@ -11,7 +11,6 @@ internal static class RoundAccounting
     /// <summary>Counts the total number of successful rounds that the privacy budget allows.</summary>
     public static async Task<int> CountAffordableAsync(
         FederatedJobState state,
-        long population,
         CancellationToken cancellationToken
     ) =>
         state.Succeeded
@@ -21,9 +20,8 @@ internal static class RoundAccounting
                     state.Spec!,
                     RoundPlans.FindMeasurement(state) is null
                         ? state.Privacy
-                        : SpendOnMeasurement(state, population),
+                        : SpendOnMeasurement(state),
                     state.Spec!.Stop.Rounds - state.Succeeded,
-                    population,
                     state.Succeeded
                 ),
             cancellationToken
@@ -32,7 +30,6 @@ internal static class RoundAccounting
     /// <summary>Checks whether the budget allows the next round. For a training round, the state's count of affordable rounds must be current.</summary>
     public static async Task<bool> CanAffordNextAsync(
         FederatedJobState state,
-        long population,
         CancellationToken cancellationToken
     )
     {
@@ -42,7 +39,7 @@ internal static class RoundAccounting
             return state.Succeeded < state.BudgetRounds;
 
         var spent = await DedicatedThread.RunAsync(
-            () => SpendOnMeasurement(state, population),
+            () => SpendOnMeasurement(state),
             cancellationToken
         );
         return spent.Epsilon <= privacy.Epsilon;
@@ -66,7 +63,6 @@ internal static class RoundAccounting
             {
                 Spec = next,
             },
-            population: 0,
             cancellationToken
         );
         if (affordable <= state.Succeeded)
@@ -83,19 +79,9 @@ internal static class RoundAccounting
     ) =>
         DedicatedThread.RunAsync(
             () =>
-                state.IsMeasuring() ? SpendOnMeasurement(state, state.Population)
-                : hasFailed
-                    ? FederatedPlanner.ComputeDiscarded(
-                        state.Spec!,
-                        state.Privacy,
-                        state.Population
-                    )
-                : FederatedPlanner.ComputePrivacySpent(
-                    state.Spec!,
-                    state.Privacy,
-                    1,
-                    state.Population
-                ),
+                state.IsMeasuring() ? SpendOnMeasurement(state)
+                : hasFailed ? FederatedPlanner.ComputeDiscarded(state.Spec!, state.Privacy)
+                : FederatedPlanner.ComputePrivacySpent(state.Spec!, state.Privacy, 1),
             cancellationToken
         );
 
@@ -107,28 +93,18 @@ internal static class RoundAccounting
     )
     {
         var next = RoundDecisions.Fail(state, record, counts);
-
-        // An amplified round is charged before its outcome is known: see QuorumSampling.
-        var isCharged =
-            RoundDecisions.MayHaveRevealedUpdates(state)
-            || (
-                FederatedPlanner.IsAmplified(state.Spec!)
-                && !state.Round!.IsRehearsal
-                && !MissedQuorum.IsFarShort(state)
-            );
-        if (!isCharged)
+        if (!RoundDecisions.MayHaveRevealedUpdates(state))
             return next with { UnchargedRounds = state.UnchargedRounds + 1 };
 
         var spent = await SpendAsync(state, CancellationToken.None, hasFailed: true);
         return next with { Privacy = spent, BudgetRounds = null };
     }
 
-    private static PrivacySpent SpendOnMeasurement(FederatedJobState state, long population) =>
+    private static PrivacySpent SpendOnMeasurement(FederatedJobState state) =>
         FederatedPlanner.ComputePrivacySpent(
             state.GetAccountedSpec(),
             state.Privacy,
             0,
-            population,
             measurements: 1
         );
 }

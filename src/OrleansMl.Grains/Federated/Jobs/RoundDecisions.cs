@@ -205,7 +205,7 @@ internal static class RoundDecisions
             return true;
 
         // A masked sum can be unmasked before the round is sealed. Only the leaves' results show that it had too few updates for that.
-        return state is { Spec.Secure: not null, Leaves.Count: 0, Round.IsRehearsal: false };
+        return state is { Spec.Secure: not null, Leaves.Count: 0 };
     }
 
     /// <summary>Lists the artifacts that a round's aggregation produced.</summary>

@@ -64,7 +64,7 @@ internal sealed class RoundEligibility(
         if (sets is null || sets.Count <= known.Count)
             return;
 
-        // The privacy cost of a sampled round depends on the population that it was drawn from.
+        // A sampled round is weighted by the population that it was drawn from.
         var population = state.Members.IsEmpty
             ? await draws.CountAvailableAsync(state.Spec!, [], cancellationToken)
             : state.Population;

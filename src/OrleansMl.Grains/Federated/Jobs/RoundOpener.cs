@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Selection;
@@ -57,42 +56,14 @@ internal sealed class RoundOpener(
                     ? await DeviceShortage.FindAsync(draws, spec, resting, cancellationToken)
                     : null;
 
-            // Waiting for devices does not favor large cohorts as long as no cohort can reach the quorum.
-            var raisesRate = isPoisson && cohort.Population >= spec.Cohort.Quorum;
+            var isResampled = isPoisson && cohort.Population >= spec.Cohort.Quorum;
             return (isPoisson ? RoundSchedule.SkipDraw(state) : state) with
             {
-                ResampledCohorts = state.ResampledCohorts + (raisesRate ? 1 : 0),
+                ResampledCohorts = state.ResampledCohorts + (isResampled ? 1 : 0),
                 OpenAt = Now + StepAttempts.RetryInterval,
                 Error = shortage
                     ?? $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {spec.Cohort.Quorum}.",
             };
-        }
-
-        // The cost of a round depends on the number of eligible devices, which is known only now.
-        if (FederatedPlanner.IsAmplified(spec))
-        {
-            var affordable = await RoundAccounting.CountAffordableAsync(
-                state,
-                cohort.Population,
-                cancellationToken
-            );
-            if (
-                !await RoundAccounting.CanAffordNextAsync(
-                    state with
-                    {
-                        BudgetRounds = affordable,
-                    },
-                    cohort.Population,
-                    cancellationToken
-                )
-            )
-                return state with
-                {
-                    OpenAt = Now + StepAttempts.RetryInterval,
-                    Error =
-                        $"Waiting for devices: with {cohort.Population} eligible devices and a quorum of {spec.Cohort.Quorum}, a round would exceed the privacy budget. Lower cohort.quorum, or add devices.",
-                };
-            state = state with { BudgetRounds = affordable };
         }
 
         cohort = await draws.ReserveAsync(spec, round, cohort, cancellationToken);

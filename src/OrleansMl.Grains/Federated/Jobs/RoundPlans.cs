@@ -70,7 +70,6 @@ internal static class RoundPlans
                 ? RoundScale.Bits(spec)
                 : RingQuantizer.Of(MeasurementPlans.RingOf(measure, null)).ScaleBits,
             ClipNorm = measure is null ? ClipNorm(state) : MeasurementLayout.MaxNorm(measure),
-            IsRehearsal = state.MustRehearse && FederatedPlanner.IsAmplified(spec),
             CohortSeed = seed,
             Durability = spec.Durability,
         };

@@ -50,7 +50,7 @@ internal sealed partial class RoundStateMachine
         var closed = state with { Leaves = leaves };
         var updates = closed.Leaves.Sum(result => result.Updates);
         Progress.MissedQuorumMessage = null;
-        if (updates < state.Round.Quorum || state.Round.IsRehearsal)
+        if (updates < state.Round.Quorum)
             await FailSealedAsync(closed, cancellationToken);
         else
             await TransitionAsync(

@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Grains.Federated.Evaluations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -23,12 +22,11 @@ internal sealed partial class RoundStateMachine
             {
                 BudgetRounds = await RoundAccounting.CountAffordableAsync(
                     next,
-                    population: 0,
                     cancellationToken
                 ),
             };
 
-        if (!await RoundAccounting.CanAffordNextAsync(next, population: 0, cancellationToken))
+        if (!await RoundAccounting.CanAffordNextAsync(next, cancellationToken))
         {
             // If a failed round used the rest of the budget, the last weights have no version yet. A failed job registers them.
             await EndAsync(
@@ -148,19 +146,11 @@ internal sealed partial class RoundStateMachine
             await EndAsync(next, FederatedJobPhase.Succeeded, end.Length == 0 ? null : end);
     }
 
-    /// <summary>Ends a sealed round that has too few updates, or that was only a rehearsal.</summary>
+    /// <summary>Ends a sealed round that has too few updates.</summary>
     private Task FailSealedAsync(FederatedJobState state, CancellationToken cancellationToken)
     {
         var plan = state.Round!;
         var updates = MissedQuorum.CountDevices(state, RoundSteps.Update);
-        if (plan.IsRehearsal && updates >= plan.Quorum)
-        {
-            var rehearsed = state with { MustRehearse = false };
-            var explanation =
-                $"this round was a rehearsal after a missed quorum, so its {updates} updates were discarded and cost no privacy budget. The next round counts.";
-            return FailRoundAsync(rehearsed, explanation, counts: false, cancellationToken);
-        }
-
         var selected = Progress.DeviceReports.Steps(_offers.Selected, updates, state.Leaves)[
             RoundSteps.Task
         ];
@@ -174,16 +164,7 @@ internal sealed partial class RoundStateMachine
             Progress.MissedQuorumMessage =
                 $"{MissedQuorum.Introduce(state, Progress.DeviceReports)} too few devices took part in round {plan.Round}: {error}";
 
-        // Until enough devices respond, no further round may cost budget.
-        return FailRoundAsync(
-            state with
-            {
-                MustRehearse = FederatedPlanner.IsAmplified(state.Spec!),
-            },
-            error,
-            counts,
-            cancellationToken
-        );
+        return FailRoundAsync(state, error, counts, cancellationToken);
     }
 
     private async Task FailRoundAsync(

@@ -38,7 +38,7 @@ internal sealed class RoundPrivacy
         );
         _noise =
             privacy.Noise > 0 ? privacy.Noise : FederatedPlanner.FindNoise(_spec).Privacy!.Noise;
-        Spent = Charge(request.Privacy, request.Population);
+        Spent = Charge(request.Privacy);
     }
 
     public double Denominator { get; }
@@ -143,7 +143,7 @@ internal sealed class RoundPrivacy
             ? adaptive.CountNoise
             : AdaptiveClip.DefaultCountNoise(_spec.Cohort.Size);
 
-    private PrivacySpent Charge(PrivacySpent? before, long population)
+    private PrivacySpent Charge(PrivacySpent? before)
     {
         var spec = _spec with { Privacy = _privacy with { Noise = _noise } };
         var training = _plan.Plan.Measure is null ? 1 : 0;
@@ -151,7 +151,6 @@ internal sealed class RoundPrivacy
             spec,
             before,
             training,
-            population,
             measurements: 1 - training
         );
         return spent.Epsilon <= _privacy.Epsilon

@@ -53,7 +53,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         if (spec.Selection is CohortSelection.Sample)
             return await SampleAsync(job, draw, key, number, population, cancellationToken);
 
-        // The accountant needs the exact count. The cached one can be out of date, and includes excluded devices.
+        // The noisy sum is divided by the expected cohort size, which needs the exact count. The cached one can be out of date, and includes excluded devices.
         if (job.Privacy is { Type: PrivacyKind.Central })
             population = await devices.CountEligibleAsync(draw, cancellationToken);
 

@@ -1,4 +1,3 @@
-using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Services.Federated.Updates;
@@ -79,8 +78,8 @@ internal sealed partial class SecureLeaf
         if (server.MayClose(step, OpenFor(step)))
             return true;
 
-        // Unmasking ends with the last share that it needs. With amplification, no device's arrival may exclude another device.
-        if (step is SecureStep.Unmask || FederatedPlanner.IsAmplified(_form.Brief.Spec))
+        // Unmasking ends with the last share that it needs.
+        if (step is SecureStep.Unmask)
             return false;
 
         _stragglers ??= StragglerWait.For(step, _group, _form.Plan, server.Count(SecureStep.Keys));

@@ -238,8 +238,7 @@ internal sealed partial class SecureLeaf : IDisposable
 
     /// <summary>The devices' parts of the privacy noise are sufficient only in a sum of at least a quorum.</summary>
     private bool MayUnmask(SecureServer server) =>
-        _form.Plan.Plan.Privacy is null
-        || (!_form.Plan.IsRehearsal && server.Count(SecureStep.Update) >= _form.Plan.Quorum);
+        _form.Plan.Plan.Privacy is null || server.Count(SecureStep.Update) >= _form.Plan.Quorum;
 
     private UpdateResponse CreateResponse(SecureStep step, long device, StepOutcome outcome) =>
         outcome switch

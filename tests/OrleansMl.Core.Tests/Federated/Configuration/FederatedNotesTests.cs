@@ -11,7 +11,6 @@ public sealed class FederatedNotesTests
     [InlineData("aggregation: {rule: trimmed_mean}", "trims nothing")]
     [InlineData("strategy: {type: qfedavg, q: 5}", "Training may stall")]
     [InlineData(Private + "evaluation: {devices_every: 1}", "produces no metrics")]
-    [InlineData(Private + "cohort: {selection: poisson, rate: 0.1}\nseed: 1", "Remove the seed")]
     [InlineData(
         Private + "cohort: {selection: poisson, rate: 0.1, sit_out_rounds: 5}",
         "has 6.7% of all devices"
@@ -25,7 +24,7 @@ public sealed class FederatedNotesTests
     [InlineData("strategy: {type: fedadam}\naggregation: {rule: trimmed_mean, share: 0.125}")]
     [InlineData("strategy: {type: qfedavg, q: 5, max_loss: 2.5}\nevaluation: {devices_every: 1}")]
     [InlineData(Private + "cohort: {selection: sample, sit_out_rounds: 5}\nseed: 1")]
-    [InlineData(Private + "cohort: {selection: poisson, rate: 0.1}")]
+    [InlineData(Private + "cohort: {selection: poisson, rate: 0.1}\nseed: 1")]
     public void Effective_settings_get_no_note(string keys) => Assert.Empty(NotesOf(keys));
 
     private static IReadOnlyList<string> NotesOf(string keys) =>

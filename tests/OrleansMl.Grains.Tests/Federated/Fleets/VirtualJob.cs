@@ -157,7 +157,7 @@ internal sealed class VirtualJob
         var record = new RoundRecord
         {
             Round = plan.Round,
-            Phase = hasQuorum && !plan.IsRehearsal ? RoundPhase.Done : RoundPhase.Failed,
+            Phase = hasQuorum ? RoundPhase.Done : RoundPhase.Failed,
             Accepted = _contributors.Count,
             OpenedAt = plan.OpenedAt,
             EndedAt = _clock.GetUtcNow(),
@@ -165,10 +165,7 @@ internal sealed class VirtualJob
         Rounds.Add(record);
 
         if (record.Phase is RoundPhase.Failed)
-            _state = await RoundAccounting.FailAsync(_state, record) with
-            {
-                MustRehearse = !hasQuorum,
-            };
+            _state = await RoundAccounting.FailAsync(_state, record);
         else
         {
             var spent = spec.Privacy is null

@@ -268,7 +268,7 @@ public sealed class RoundStateMachineTests
 
         FederatedSpecs.CheckChange(After(3), shorter);
         Assert.InRange(
-            await RoundAccounting.CountAffordableAsync(After(3) with { Spec = shorter }, 0, Token),
+            await RoundAccounting.CountAffordableAsync(After(3) with { Spec = shorter }, Token),
             4,
             9
         );
