@@ -114,6 +114,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<TrainingEncoders>();
         services.AddSingleton<TrainabilityReader>();
         services.TryAddSingleton<DataResolver>();
+        services.TryAddSingleton<PrivateSubmission>();
         services.TryAddSingleton<SubmissionDefaults>();
         services.TryAddSingleton<TaskViews>();
         services.TryAddSingleton<RunSubmission>();

@@ -110,6 +110,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<TrainingSlots>();
         services.TryAddSingleton<TrainingEncoders>();
         services.TryAddSingleton<DataResolver>();
+        services.TryAddSingleton<PrivateSubmission>();
         services.TryAddSingleton<SubmissionDefaults>();
         services.TryAddSingleton<TaskViews>();
         services.TryAddSingleton<RunSubmission>();

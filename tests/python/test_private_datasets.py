@@ -76,10 +76,10 @@ def clinic(silo, tmp_path_factory):
     """Imports the rows, notes what a reader can see of them, and then makes them private."""
     owner, guest = silo.project_key("clinic", "admin"), silo.project_key("research")
     path = tmp_path_factory.mktemp("clinic") / "visits.csv"
-    rows = [f"{row % 100}.5,{MARKER if row % 3 else 'north'},{row % 100 > 60}" for row in range(ROWS - 1)]
-    path.write_text("\n".join(["dose,ward,sick", f"{LARGEST},{MARKER},True", *rows, ""]))
+    rows = [f"{row % 100}.5,{MARKER if row % 3 else 'north'},{row % 100 > 60},v{row}" for row in range(ROWS - 1)]
+    path.write_text("\n".join(["dose,ward,sick,visit", f"{LARGEST},{MARKER},True,first", *rows, ""]))
     client = orleansml.Client(silo.url, owner)
-    manifest = client.import_dataset(DATASET, path).raw
+    manifest = client.import_dataset(DATASET, path, key="visit").raw
     silo.oml("project", "share", "dataset", DATASET, "--with", "research", key=owner)
 
     hashes = [hashlib.sha256(path.read_bytes()).hexdigest(), *(shard["artifact"] for shard in manifest["shards"])]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Privacy;
 
-/// <summary>The (ε, δ)-differential privacy guarantee of a model, which limits how much any single training row can influence the weights.</summary>
+/// <summary>The (ε, δ)-differential privacy guarantee of a model, which limits how much any single row can influence its files and metrics.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PrivacyGuarantee")]
 public sealed record PrivacyGuarantee
@@ -30,9 +30,15 @@ public sealed record PrivacyGuarantee
     public required double ClipNorm { get; init; }
 
     /// <summary>
-    /// Short descriptions of the data and results that the privacy guarantee does not cover. The run used or published these items
-    /// without adding noise.
+    /// Short descriptions of what the run treated as public, which the privacy guarantee does not cover.
     /// </summary>
     [Id(6)]
     public IReadOnlyList<string> NotCovered { get; init; } = [];
+
+    /// <summary>
+    /// The approximate number of training rows, from which the steps and the sampling rate follow. A private dataset declares it. For
+    /// any other dataset, it is a noisy count within <see cref="Epsilon"/>. Null if it was not recorded.
+    /// </summary>
+    [Id(7)]
+    public long? Rows { get; init; }
 }

@@ -1,7 +1,10 @@
 using System.Globalization;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
 
@@ -48,6 +51,8 @@ internal static class BaselineRows
             return Category(row, imputed, elements);
         if (feature?.Mean is { } mean)
             return Number(row, mean / feature.Scale);
+        if (profile?.Declared.FirstOrDefault(input => input.Name == row.Name) is { } declared)
+            return Declared(row, declared, elements);
         throw new InvalidInputException(
             $"explain: the training mean of the input '{row.Name}' is unknown. In the serving policy, set 'watch.reference' to the training dataset. Alternatively, request the baseline 'zero', or import the model with --dataset and --columns."
         )
@@ -55,6 +60,20 @@ internal static class BaselineRows
             Cause = ErrorCauses.UnknownTrainingMean,
         };
     }
+
+    private static ReadOnlyMemory<byte> Declared(
+        InferenceTensor row,
+        TensorSignature input,
+        int elements
+    ) =>
+        (input.ImputedValue ?? input.Values.ElementAtOrDefault(0)) switch
+        {
+            null or "" => Of(row, ExplanationBaseline.Zero, profile: null),
+            var text
+                when input is { Kind: ColumnKind.Date, Datatype: "INT64" }
+                    && DatasetDates.TryParse(text, out var date) => Number(row, date),
+            var text => Category(row, text, elements),
+        };
 
     private static byte[] Category(InferenceTensor row, string category, int elements) =>
         row.Datatype == TensorDatatypes.Bytes

@@ -47,7 +47,9 @@ public static class ProfileBuilder
         var columns = new ReferenceColumns(version, reference, policy);
         if (reference is null)
             problems.Add(
-                "No reference dataset is available: the model version's training dataset is unknown, and the policy does not set watch.reference. Set watch.reference to the training data, or import the model with --dataset."
+                version.Lineage.Privacy is not null
+                    ? "No reference dataset is available: the model version's privacy guarantee protects its training dataset. Set watch.reference to another dataset."
+                    : "No reference dataset is available: the model version's training dataset is unknown, and the policy does not set watch.reference. Set watch.reference to the training data, or import the model with --dataset."
             );
         else if (!columns.Known)
             problems.Add(
@@ -98,6 +100,7 @@ public static class ProfileBuilder
             Sampling = SamplePlan.Of(version.Signature, signature, features, columns, reference),
             Described = [.. signature.Inputs.Where(DescriptorPlan.Covers)],
             Descriptors = descriptors,
+            Declared = version.Lineage.Privacy is null ? [] : signature.Inputs,
         };
     }
 

@@ -41,6 +41,9 @@ public sealed record VersionProfile(
     /// <summary>How those inputs are checked for drift.</summary>
     public IReadOnlyList<DescriptorPlan> Descriptors { get; init; } = [];
 
+    /// <summary>The inputs of a version with a privacy guarantee, whose declared values stand in for unknown means; otherwise empty.</summary>
+    public IReadOnlyList<TensorSignature> Declared { get; init; } = [];
+
     /// <summary>Returns a call as the payload log stores it: unpacked, and with hashes instead of image files.</summary>
     public WatchedCall ForLog(WatchedCall call, IReadOnlyList<string> excluded)
     {

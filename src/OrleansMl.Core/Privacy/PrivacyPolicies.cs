@@ -93,6 +93,7 @@ public static class PrivacyPolicies
                     Kind = column.Kind,
                     Shape = column.Shape,
                     TruthWords = column.TruthWords,
+                    Feature = column.Feature,
                     Nullable = true,
                 }),
             ],
@@ -115,6 +116,11 @@ public static class PrivacyPolicies
             UncoveredSplit = FindUncoveredSplit(manifest),
         };
     }
+
+    /// <summary>Returns what a model with a privacy guarantee may know about a version of a dataset that is not private.</summary>
+    /// <param name="rows">A row count that may be published.</param>
+    public static DatasetManifest ToPublicView(DatasetManifest manifest, long? rows) =>
+        ToPublicView(manifest, new PrivacyPolicy { Epsilon = 0, Rows = rows });
 
     /// <summary>Names a version's split method if one added row can move other rows into or out of the training split; otherwise null.</summary>
     public static string? FindUncoveredSplit(DatasetManifest manifest)

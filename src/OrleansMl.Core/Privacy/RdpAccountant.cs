@@ -20,8 +20,7 @@ public sealed class RdpAccountant : IPrivacyAccountant
 
     private readonly ImmutableList<(SampledGaussian Round, long Steps)> _rounds;
 
-    private RdpAccountant(ImmutableList<(SampledGaussian, long)> rounds) =>
-        _rounds = rounds;
+    private RdpAccountant(ImmutableList<(SampledGaussian, long)> rounds) => _rounds = rounds;
 
     /// <summary>No rounds yet.</summary>
     public static RdpAccountant Empty { get; } = new([]);
@@ -30,9 +29,7 @@ public sealed class RdpAccountant : IPrivacyAccountant
     public IPrivacyAccountant Add(double noise, double rate, long steps)
     {
         PrivacyAccountants.Check(noise, rate, steps);
-        return steps == 0
-            ? this
-            : new(_rounds.Add((new SampledGaussian(noise, rate), steps)));
+        return steps == 0 ? this : new(_rounds.Add((new SampledGaussian(noise, rate), steps)));
     }
 
     /// <inheritdoc/>

@@ -45,6 +45,13 @@ public static class SearchSubject
             throw new InvalidInputException(
                 "search: all trials start from the same version, so 'start_from' and 'start_from.model' cannot have choices. Run one search for each version. Other keys of 'start_from', such as 'rates', can be tuned."
             );
+        if (
+            document.Training is { } tuned
+            && ConfigsOf(tuned).Any(each => each.Privacy is not null)
+        )
+            throw new InvalidInputException(
+                "search: 'privacy' cannot be part of a search, because the stated epsilon would cover neither the other trials nor the choice among them. Search on public or synthetic data, and then train once with 'privacy'."
+            );
         if (document.Training is { } space)
             return document.Dataset is null && document.Targets.Count == 0
                 ? ConfigOf(space).Dataset.ToString()

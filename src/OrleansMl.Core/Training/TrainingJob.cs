@@ -19,6 +19,9 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>For a private dataset: the complete manifest, only for loading the rows. <see cref="DatasetJob.Dataset"/> is then the public view.</summary>
     public DatasetManifest? PrivateRows { get; init; }
 
+    /// <summary>See <see cref="TrainingConfig.NoisyRows"/>.</summary>
+    public long? NoisyRows { get; init; }
+
     /// <summary>A checkpoint file to resume from.</summary>
     public string? ResumeFrom { get; init; }
 
@@ -59,6 +62,7 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
         {
             KeepsListedVocabularies = KeepsListedVocabularies,
             KeepsNumericIds = KeepsNumericIds,
+            NoisyRows = NoisyRows,
             Encoders = [.. Encoders.Select(file => file with { Open = open })],
         };
 

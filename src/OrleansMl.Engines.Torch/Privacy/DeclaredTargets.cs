@@ -10,9 +10,6 @@ namespace OrleansMl.Engines.Torch.Privacy;
 /// <summary>Reads undeclared classes and infinite targets as missing values. The error that they usually cause would reveal their row.</summary>
 internal sealed class DeclaredTargets(IDatasetReader reader, ModelPlan plan) : IDatasetReader
 {
-    /// <summary>The number of values that were read as missing.</summary>
-    public long Skipped { get; private set; }
-
     public IEnumerable<DatasetBatch> ReadShard(
         string path,
         IReadOnlyList<DatasetColumn> schema,
@@ -40,11 +37,7 @@ internal sealed class DeclaredTargets(IDatasetReader reader, ModelPlan plan) : I
         var missing = new bool[rows];
         for (var row = 0; row < rows; row++)
         {
-            missing[row] = TableColumnWriter.IsMissing(column, row);
-            if (missing[row] || IsUsable(row))
-                continue;
-            missing[row] = true;
-            Skipped++;
+            missing[row] = TableColumnWriter.IsMissing(column, row) || !IsUsable(row);
         }
         return column with { Missing = missing };
 

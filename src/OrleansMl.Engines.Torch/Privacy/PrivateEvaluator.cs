@@ -12,7 +12,7 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Privacy;
 
-/// <summary>Collects a network's results on held-out rows of a private dataset.</summary>
+/// <summary>Collects a network's results on the held-out rows of a private training.</summary>
 internal sealed class PrivateEvaluator(TrainableModel network, MicroBatcher batcher, int batchSize)
 {
     /// <summary>Predicts all rows of a table, which may be empty.</summary>

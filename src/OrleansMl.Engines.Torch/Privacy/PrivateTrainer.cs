@@ -26,7 +26,6 @@ internal sealed class PrivateTrainer : TrainingAttempt
 
     private readonly TrainingPlan _plan;
     private readonly PrivacyPlan _privacy;
-    private readonly bool _isDatasetPrivate;
     private readonly Optimizer _optimizer;
     private readonly NoisyGradients _gradients;
     private long _step;
@@ -43,7 +42,6 @@ internal sealed class PrivateTrainer : TrainingAttempt
     {
         _plan = plan;
         _privacy = plan.Privacy!;
-        _isDatasetPrivate = job.Dataset.Policy is not null;
         _optimizer = Optimizer.Create(Config, Network.Parameters, Device);
         _gradients = new NoisyGradients(plan, tables.Train, Network, Loss, Device);
         if (job.ResumeFrom is { } path)
@@ -92,9 +90,6 @@ internal sealed class PrivateTrainer : TrainingAttempt
     /// <inheritdoc/>
     public override IReadOnlyList<Evaluation> Evaluate()
     {
-        if (!_isDatasetPrivate)
-            return base.Evaluate();
-
         // The scores are not reported as points: only an attempt whose result is accepted may reveal them.
         var scorer = new PrivateEvaluator(Network, Batcher, Config.EvaluationBatchSize);
         return
@@ -103,7 +98,11 @@ internal sealed class PrivateTrainer : TrainingAttempt
                 .Select(table =>
                     scorer
                         .Score(table, Observer)
-                        .Release(table.Split, _privacy.Guarantee.Epsilon, new SecureRandom())
+                        .Release(
+                            table.Split,
+                            _privacy.Guarantee.Epsilon - _privacy.CountEpsilon,
+                            new SecureRandom()
+                        )
                 )
                 .OfType<Evaluation>(),
         ];
@@ -157,8 +156,6 @@ internal sealed class PrivateTrainer : TrainingAttempt
         );
         if (_step == Length.TotalSteps || _step / Length.StepsPerEpoch % epochsPerReport == 0)
             ReportEpsilon();
-        if (!_isDatasetPrivate && Tables.Validation.Rows > 0)
-            Report("validation", Clock.Pause(() => Evaluate(Tables.Validation)).Compute());
     }
 
     private void ReportEpsilon()
@@ -167,7 +164,10 @@ internal sealed class PrivateTrainer : TrainingAttempt
         var spent = PldAccountant
             .Empty.Add(guarantee.NoiseMultiplier, guarantee.SamplingRate, _step)
             .Epsilon(guarantee.Delta);
-        Report("train", new Dictionary<string, double> { ["epsilon"] = spent });
+        Report(
+            "train",
+            new Dictionary<string, double> { ["epsilon"] = spent + _privacy.CountEpsilon }
+        );
     }
 
     private void Report(string series, IReadOnlyDictionary<string, double> values) =>

@@ -1,18 +1,17 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Leakage;
-using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Privacy;
 
-/// <summary>Runs an attempt of a private training, and decides what its outcome may say about the rows.</summary>
+/// <summary>Runs an attempt of a private training. Its outcome says nothing about the rows that is not noised.</summary>
 internal sealed class PrivateTraining(
     TrainingJob job,
     TrainingPlan plan,
@@ -21,12 +20,24 @@ internal sealed class PrivateTraining(
     ITrainingObserver observer
 )
 {
-    private readonly DeclaredTargets _rows = new(reader, plan.Model);
-
     /// <summary>Loads the rows, trains and writes the model.</summary>
     public TrainingOutcome Run(TimeProvider time, MicroBatcher batcher)
     {
-        using var trainer = new PrivateTrainer(job, plan, Load(), observer, time, batcher);
+        // The trainer never sees the exact manifest, whose hashes it would write into its checkpoints.
+        var view = job.PrivateRows is null
+            ? PrivacyPolicies.ToPublicView(job.Dataset, plan.Privacy!.Guarantee.Rows)
+            : job.Dataset;
+        using var trainer = new PrivateTrainer(
+            job with
+            {
+                Dataset = view,
+            },
+            plan,
+            Load(),
+            observer,
+            time,
+            batcher
+        );
         var isComplete = trainer.Run();
         var outcome = new TrainingOutcome
         {
@@ -40,7 +51,7 @@ internal sealed class PrivateTraining(
         var evaluations = trainer.Evaluate();
         var files = new ModelFiles(job.ScratchDirectory);
         trainer.Write(files);
-        outcome = outcome with
+        return outcome with
         {
             OnnxPath = files.OnnxPath,
             WeightsPath = files.WeightsPath,
@@ -49,20 +60,16 @@ internal sealed class PrivateTraining(
             Evaluations = evaluations,
             Notes = plan.Notes,
         };
-        return job.PrivateRows is null ? AddExactFindings(outcome, trainer) : outcome;
     }
 
     private TrainingTables Load()
     {
         // Even an error about an empty table would reveal that no row has one of the declared classes.
-        var loader = new TableLoader(_rows, placement)
+        var loader = new TableLoader(new DeclaredTargets(reader, plan.Model), placement)
         {
-            AllowsEmpty = job.PrivateRows is not null,
+            AllowsEmpty = true,
         };
-        if (job.PrivateRows is not { } manifest)
-            return placement.SampleForScoring(
-                Load(loader, job.Dataset, KeyColumns.Of(plan, job.Dataset))
-            );
+        var manifest = job.PrivateRows ?? job.Dataset;
 
         // Without column statistics, the loader cannot let one row decide how the others are read.
         List<SplitStatistics> counts =
@@ -71,9 +78,17 @@ internal sealed class PrivateTraining(
         ];
         try
         {
-            return Load(loader, manifest with { Statistics = counts }, keys: null);
+            return loader.Load(
+                plan.Model,
+                manifest with
+                {
+                    Statistics = counts,
+                },
+                job.ShardPaths,
+                observer.Stop
+            );
         }
-        catch (InvalidInputException)
+        catch (InvalidInputException) when (job.PrivateRows is not null)
         {
 #pragma warning disable MA0054 // The original error may quote a row.
             throw new InvalidInputException(
@@ -81,46 +96,5 @@ internal sealed class PrivateTraining(
             );
 #pragma warning restore MA0054
         }
-    }
-
-    private TrainingTables Load(TableLoader loader, DatasetManifest manifest, KeyColumns? keys) =>
-        loader.Load(plan.Model, manifest, job.ShardPaths, observer.Stop, keys: keys);
-
-    private TrainingOutcome AddExactFindings(TrainingOutcome outcome, PrivateTrainer trainer)
-    {
-        var evaluations = outcome.Evaluations.WithKeys(KeyColumns.Of(plan, job.Dataset));
-        List<string> notes = [.. outcome.Notes, .. placement.Notes, .. trainer.Notes];
-        if (_rows.Skipped > 0)
-            notes.Add(
-                $"{_rows.Skipped:N0} target values are invalid (undeclared classes or non-finite numbers), so their rows were excluded."
-            );
-
-        return outcome with
-        {
-            Evaluations = evaluations,
-            Notes =
-            [
-                .. notes,
-                .. BaselineNotes.Of(
-                    trainer.Model,
-                    job.Dataset,
-                    evaluations,
-                    [],
-                    trainer.Progress.Step
-                ),
-            ],
-            Warnings =
-            [
-                .. LeakageChecks.Run(
-                    _rows,
-                    job,
-                    plan,
-                    evaluations,
-                    observer.Stop,
-                    placement.Heartbeat
-                ),
-                .. ThresholdTuning.Warnings(trainer.Model),
-            ],
-        };
     }
 }

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Gateway.Datasets;
@@ -135,7 +136,7 @@ internal sealed class BundleExport(
                     Judged = null,
                     Notes = [.. version.Notes.Where(IsPortable)],
                 },
-                Reports = await ListReportsAsync(version.Id, notes),
+                Reports = await ListReportsAsync(version, notes),
                 Policy = policy,
                 FeatureViews = await features.DescribeAsync(
                     version.Signature,
@@ -225,15 +226,23 @@ internal sealed class BundleExport(
     }
 
     private async Task<List<ReportSummary>> ListReportsAsync(
-        ModelVersionId version,
+        ModelVersionSnapshot version,
         List<string> notes
     )
     {
         List<ReportSummary> readable = [];
         foreach (
-            var report in await context.Grain<IModelReportGrain>($"{version}").ListAsync(Aborted)
+            var report in await context.Grain<IModelReportGrain>($"{version.Id}").ListAsync(Aborted)
         )
         {
+            if (version.Lineage.Protects(report.Dataset))
+            {
+                notes.Add(
+                    $"A report on {version.Id} was left out, because it shows rows that the version's privacy guarantee protects."
+                );
+                continue;
+            }
+
             try
             {
                 await ReportAccess.RequireReadAsync(context, report);
@@ -242,7 +251,7 @@ internal sealed class BundleExport(
             catch (Exception error) when (error is RequestException or AccessRefusedException)
             {
                 notes.Add(
-                    $"A report on {version} was left out, because its dataset is private or not readable with the exporting key."
+                    $"A report on {version.Id} was left out, because its dataset is private or not readable with the exporting key."
                 );
             }
         }

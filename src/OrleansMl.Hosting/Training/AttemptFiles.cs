@@ -8,6 +8,7 @@ using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.Privacy;
 
 namespace OrleansMl.Hosting.Training;
 
@@ -97,6 +98,11 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
                 $"'{spec.Name}' began with default settings that this silo does not have. Resume it after the cluster's upgrade, and it starts again with the new defaults."
             );
 
+        if (NoisyRowCount.IsMissingIn(spec))
+            throw new InvalidInputException(
+                $"'{spec.Name}' was planned with exact statistics of its dataset, which its epsilon would not cover. Submit it again."
+            );
+
         var paths = await FetchShardsAsync(dataset);
         return new TrainingJob
         {
@@ -110,6 +116,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
                 ? PrivacyPolicies.ToPublicView(dataset, policy)
                 : JoinedRows.AsSource(dataset, spec.Data?.Source),
             PrivateRows = spec.DatasetPolicy is null ? null : dataset,
+            NoisyRows = spec.Privacy?.Rows,
             ShardPaths = paths,
             ImagePacks = await FetchImagesAsync(dataset),
             Start = spec.Start is { } start ? await FetchAsync(start) : null,

@@ -7,6 +7,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Projects;
 
@@ -64,7 +65,7 @@ public sealed class ReferenceExport(
             }
             else
                 notes.Add(
-                    $"{version.Id} has no drift reference, because {id} is private, deleted or not readable with the exporting key. Set watch.reference to monitor drift."
+                    $"{version.Id} has no drift reference, because {id} is private or under its privacy guarantee, deleted, or not readable with the exporting key. Set watch.reference to monitor drift."
                 );
         }
 
@@ -74,6 +75,7 @@ public sealed class ReferenceExport(
 
         async Task<DatasetManifest?> FindAsync(DatasetVersionId? wanted) =>
             wanted is { } known
+            && !lineage.Protects(known)
             && mayRead(known.Name)
             && await grains
                 .GetGrain<IDatasetGrain>(known.Name)

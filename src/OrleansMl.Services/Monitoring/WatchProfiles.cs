@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Projects;
@@ -60,17 +61,15 @@ internal sealed class WatchProfiles(
 
         var record = await models.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
+        var rows = policy.Reference ?? record.Lineage.Dataset;
         var profile =
             policy.Reference is null && record.Lineage.Bundle?.Reference is { } bundled
                 ? await BuildBundledAsync(record, bundled, policy, cancellationToken)
                 : ProfileBuilder.Build(
                     record,
-                    isRevoked
+                    isRevoked || record.Lineage.Protects(rows)
                         ? null
-                        : await FindAsync(
-                            policy.Reference ?? record.Lineage.Dataset,
-                            cancellationToken
-                        ),
+                        : await FindAsync(rows, cancellationToken),
                     policy
                 );
         if (_profiles.Count >= MaxCached)

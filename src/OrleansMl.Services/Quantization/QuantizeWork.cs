@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Comparisons;
@@ -207,10 +208,18 @@ public sealed class QuantizeWork(
     )
     {
         const string Advice = "To score it, specify a labeled dataset.";
-        if (document is not { Dataset: null, Split: "test", When: null })
+        var mustScore = document is not { Dataset: null, Split: "test", When: null };
+        if (
+            original.Lineage.Privacy is not null
+            && (document.Dataset is not { } named || original.Lineage.Protects(named.Split('@')[0]))
+        )
+        {
+            const string Exact =
+                "Scores on its training dataset would not be differentially private. To score it, specify another labeled dataset.";
+            return mustScore ? throw new InvalidInputException($"{original.Id}: {Exact}") : Exact;
+        }
+        if (mustScore)
             return null;
-        if (original.Lineage.Privacy is not null)
-            return $"Scores on its training dataset would not be differentially private. {Advice}";
         if (original.Lineage.Dataset is not { } id)
             return $"Its training dataset is unknown. {Advice}";
 

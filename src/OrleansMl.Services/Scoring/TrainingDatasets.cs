@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Validation;
 using OrleansMl.Services.Projects;
@@ -64,8 +65,11 @@ public static class TrainingDatasets
         if ((lineage?.Data?.Source ?? lineage?.Dataset) is not { } id)
             return null;
 
-        return await grains
+        var dataset = await grains
             .GetGrain<IDatasetGrain>(id.Name)
             .DescribeVersionAsync(id.Version, cancellationToken);
+        return dataset is { Policy: null } && lineage.Protects(id)
+            ? PrivacyPolicies.ToPublicView(dataset, rows: null)
+            : dataset;
     }
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
 
@@ -35,6 +36,8 @@ internal sealed class ReusableRuns(IGrainFactory grains, Derivations derivations
         // Another run may have taken the ID of a purged one.
         var run = await FindRunAsync(derivation, cancellationToken);
         if (run?.Spec.Config != spec.Config || run.Spec.Dataset != spec.Dataset)
+            return null;
+        if (NoisyRowCount.IsMissingIn(run.Spec))
             return null;
 
         // An erasure changes a version's rows, but not its number.

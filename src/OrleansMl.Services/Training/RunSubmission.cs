@@ -14,6 +14,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
@@ -342,7 +343,7 @@ public sealed class RunSubmission(
                     signature,
                     data.Rows,
                     choseInputs: config.InputsExcept is not null,
-                    isPrivate: plan.Privacy is not null || data.Rows.Policy is not null
+                    isPrivate: plan.Privacy is not null
                 ),
                 Start = start,
                 Seen = TrainedRows.Of(plan, data.AsSource(), start?.Seen),
@@ -351,7 +352,7 @@ public sealed class RunSubmission(
                 DatasetPolicy = data.Rows.Policy,
             },
             plan,
-            [.. plan.Notes, .. notes]
+            [.. plan.Notes, .. UndeclaredCategories.Notes(config, data.Rows), .. notes]
         );
     }
 

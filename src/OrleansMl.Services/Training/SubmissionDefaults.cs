@@ -12,6 +12,7 @@ namespace OrleansMl.Services.Training;
 public sealed class SubmissionDefaults(
     IGrainFactory grains,
     DataResolver resolver,
+    PrivateSubmission privacy,
     BlockingRowReader? rows = null
 )
 {
@@ -28,7 +29,7 @@ public sealed class SubmissionDefaults(
             && record.Signature.Inputs.Any(RepeatedIds.IsNumeric);
     }
 
-    /// <summary>Replaces <c>model_type: auto</c>, and decides whether integer IDs stay numbers.</summary>
+    /// <summary>Replaces <c>model_type: auto</c>, decides whether integer IDs stay numbers, and prepares a private run.</summary>
     internal async Task<TrainingConfig> ApplyAsync(
         TrainingConfig config,
         CancellationToken cancellationToken
@@ -40,6 +41,8 @@ public sealed class SubmissionDefaults(
                 config.InputsExcept is not null
                 && await ServesNumericIdsAsync(grains, config.Model, cancellationToken),
         };
+        if (config.Privacy is not null)
+            return await privacy.PrepareAsync(config, cancellationToken);
         if (!config.ChoosesModelType || rows is null)
             return config;
 

@@ -27,7 +27,8 @@ internal sealed class SqlRoundHistory(Database database) : IRoundHistory
         await database.QueryAsync(
             "read rounds",
             "SELECT record FROM oml_federated_round WHERE job = @job AND round >= @from ORDER BY round LIMIT @limit",
-            row => AmplifiedEpsilonUpgrade.Restate(DatabaseText.Parse<RoundRecord>(row.GetString(0))),
+            row =>
+                AmplifiedEpsilonUpgrade.Restate(DatabaseText.Parse<RoundRecord>(row.GetString(0))),
             cancellationToken,
             ("job", job),
             ("from", from),

@@ -276,14 +276,7 @@ public sealed class FlCommandTests
             Delta = 1e-6,
             Charges = [charge],
         };
-        gateway.OnJson(
-            "GET",
-            $"{Root}/phones",
-            job with
-            {
-                Privacy = spent,
-            }
-        );
+        gateway.OnJson("GET", $"{Root}/phones", job with { Privacy = spent });
 
         var run = await CliRun.Of(gateway, "federated-job", verb, "phones");
 

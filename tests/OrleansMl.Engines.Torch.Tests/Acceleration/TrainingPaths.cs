@@ -106,7 +106,10 @@ internal sealed class TrainingPaths : IDisposable
         ["graph-new-head"] =
             Graph
             + "output_features: [{ name: label, type: category }, { name: is_cat, type: binary }]",
-        ["graph-private"] = Graph + Label + "privacy: { epsilon: 1 }",
+        ["graph-private"] =
+            Graph
+            + Label
+            + "privacy: { epsilon: 1, columns: { label: { values: [ant, bee, cat] } } }",
         ["graph-online"] =
             "input_features: all\nstart_from: imported\n"
             + Label

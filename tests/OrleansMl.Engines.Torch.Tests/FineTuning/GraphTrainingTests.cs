@@ -315,13 +315,19 @@ public sealed class GraphTrainingTests : IDisposable
     [Fact]
     public void Private_training_learns_without_batch_normalization_and_rejects_it()
     {
+        const string Trainer =
+            "trainer: { epochs: 4, batch_size: 60, optimizer: { learning_rate: 0.05 } }\n";
+        const string PrivateTexts =
+            Trainer + "privacy: { epsilon: 8, columns: { label: { values: [ant, bee, cat] } } }\n";
         const string Private =
-            "privacy: { epsilon: 8 }\ntrainer: { epochs: 4, batch_size: 60, optimizer: { learning_rate: 0.05 } }\n";
-        var texts = TinyGraph.Texts(new MemoryDataset(360, 0, 30));
+            Trainer + "privacy: { epsilon: 8, columns: { label: { min: 0, max: 3 } } }\n";
+
+        // Fewer test rows would get no noisy metrics.
+        var texts = TinyGraph.Texts(new MemoryDataset(360, 0, 210));
         var convolutional = TinyGraph.Convolutional(Examples.Side, 4).Import(_bench);
 
         var outcome = Train(
-            All + Label + From + Private,
+            All + Label + From + PrivateTexts,
             TinyGraph.Encoder(3).Import(_bench),
             texts
         );

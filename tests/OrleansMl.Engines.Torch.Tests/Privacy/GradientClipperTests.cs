@@ -84,7 +84,7 @@ public sealed class GradientClipperTests
             input_features: [{ name: x, type: number }]
             output_features: [{ name: y, type: number }]
             combiner: { hidden: [4] }
-            privacy: { epsilon: 50, columns: { x: { min: 0, max: 9 } } }
+            privacy: { epsilon: 50, columns: { x: { min: 0, max: 9 }, y: { min: 0, max: 9 } } }
             trainer: { max_steps: 1 }
             """;
         var dataset = new MemoryDataset(9)

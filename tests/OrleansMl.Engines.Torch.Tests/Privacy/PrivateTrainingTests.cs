@@ -6,8 +6,11 @@ using OrleansMl.Contracts.Privacy;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
+using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Tests.Privacy;
@@ -24,6 +27,12 @@ public sealed class PrivateTrainingTests : IDisposable
         privacy: { epsilon: 4 }
         trainer: { epochs: 3, batch_size: 100, optimizer: { learning_rate: 0.1 }, log_every_steps: 5 }
         """;
+
+    private static readonly string Declared = Config.Replace(
+        "epsilon: 4",
+        "epsilon: 4, columns: { x: { min: 0, max: 100 }, city: { values: [Bern] }, label: { values: [low, high] } }",
+        StringComparison.Ordinal
+    );
 
     private static readonly PrivacyPolicy Policy = new()
     {
@@ -149,6 +158,13 @@ public sealed class PrivateTrainingTests : IDisposable
         "term frequencies of the private rows"
     )]
     [InlineData("epsilon: 4", "epsilon: 4, columns: { z: { min: 0, max: 1 } }", "no column 'z'")]
+    [InlineData("model: m", "model: m\npromotion: { when: [roc_auc > 0.7] }", "'roc_auc' is not")]
+    [InlineData("model: m", "model: m\npromotion: { when: [warnings == 0] }", "'warnings' is not")]
+    [InlineData(
+        "model: m",
+        "model: m\npromotion: { when: [privacy.membership_auc < 0.6] }",
+        "'privacy.membership_auc' is not"
+    )]
     public void A_setting_that_would_reveal_rows_is_rejected(
         string old,
         string replacement,
@@ -167,21 +183,77 @@ public sealed class PrivateTrainingTests : IDisposable
     [Fact]
     public void Hashed_text_takes_nothing_from_the_rows_and_needs_no_declaration()
     {
-        var plan = TrainingPlanner.Plan(Config, Rows(_ => "low").Manifest);
+        var plan = TrainingPlanner.Plan(Declared, Rows(_ => "low").Manifest);
 
-        Assert.Contains("of 'x', 'city', 'label',", plan.Privacy!.Guarantee.NotCovered[0]);
         Assert.True(Assert.IsType<TextTransform>(plan.Model.Inputs[2].Transform).AllowsMissing);
+    }
+
+    [Fact]
+    public void The_row_count_of_an_ordinary_dataset_is_noisy_and_paid_for_from_epsilon()
+    {
+        var dataset = Rows(_ => "low").Manifest;
+        var config = TrainingConfigParser.Parse(Declared);
+        var weak = config.Privacy! with { Epsilon = 0.25 };
+
+        // The noise has a scale of 200, and takes 1,037 below 950 with a probability of exp(−87 / 200) / 2 = 0.32.
+        var counts = Enumerable
+            .Range(0, 2_000)
+            .Select(_ => NoisyRowCount.Draw(dataset, weak, new SecureRandom()));
+        var plan = TrainingPlanner.Plan(config with { NoisyRows = 700 }, dataset).Privacy!;
+
+        Assert.InRange(counts.Count(count => count < 1_000) / 2_000.0, 0.25, 0.40);
+        var (noise, rate) = (plan.Guarantee.NoiseMultiplier, plan.Guarantee.SamplingRate);
+        Assert.Equal((700, 21, 100 / 700.0), (plan.Guarantee.Rows, plan.Guarantee.Steps, rate));
+        Assert.InRange(PldAccountant.Empty.Add(noise, rate, 21).Epsilon(1e-5), 3.9, 3.92);
+    }
+
+    [Fact]
+    public void Checkpoints_do_not_identify_the_files_of_an_ordinary_dataset()
+    {
+        var dataset = Rows(row => row % 2 == 0 ? "low" : "high");
+        var job = _bench.Job(dataset, Declared);
+        using var observer = new RecordingObserver { HandOverAfter = 2 };
+
+        TrainingBench.Engine(dataset).Train(job, observer);
+
+        var checkpoint = File.ReadAllText(Assert.Single(observer.Checkpoints).Path);
+        Assert.Contains(
+            TrainingCheckpoint.FingerprintOf(
+                job with
+                {
+                    Dataset = job.Dataset with { Shards = [] },
+                }
+            ),
+            checkpoint
+        );
+        Assert.DoesNotContain(TrainingCheckpoint.FingerprintOf(job), checkpoint);
+    }
+
+    [Fact]
+    public void Labels_from_a_label_model_are_rejected()
+    {
+        var dataset = Rows(_ => "low")
+            .Text("label_source", _ => "functions")
+            .Number("label_probability_low", _ => 0.7)
+            .Number("label_probability_high", _ => 0.3);
+
+        var error = Assert.Throws<InvalidInputException>(() =>
+            IndependentRows.Require(TrainingConfigParser.Parse(Declared), dataset.Manifest)
+        );
+
+        Assert.Contains("label model", error.Message);
     }
 
     [Theory]
     [InlineData("""{}""", null)]
+    [InlineData("""{"spreadsRepeats":true}""", "split of repeated rows")]
     [InlineData("""{"kind":"given","time":"x"}""", null)]
     [InlineData("""{"kind":"random","validation":0,"test":0}""", null)]
     [InlineData("""{"kind":"random"}""", "random split")]
     [InlineData("""{"stratifyBy":"city"}""", "stratified split")]
     [InlineData("""{"time":"x"}""", "split by time")]
     [InlineData("""{"group":"city"}""", "split by group")]
-    public void The_note_names_a_split_method_that_the_guarantee_does_not_cover(
+    public void A_split_method_that_the_guarantee_would_not_cover_is_rejected(
         string splits,
         string? method
     )
@@ -198,15 +270,17 @@ public sealed class PrivateTrainingTests : IDisposable
             new PrivacyPolicy { Epsilon = 10, Rows = 1_000 }
         );
 
-        var note = TrainingPlanner
-            .Plan(Config, dataset)
-            .Notes.Single(text => text.StartsWith("Not covered", StringComparison.Ordinal));
+        foreach (var manifest in new[] { dataset, view })
+        {
+            var error = Record.Exception(() =>
+                IndependentRows.Require(TrainingConfigParser.Parse(Declared), manifest)
+            );
 
-        Assert.Equal(
-            method is not null,
-            note.Contains($"the dataset's {method}", StringComparison.Ordinal)
-        );
-        Assert.Equal(method, PrivacyPolicies.FindUncoveredSplit(view));
+            if (method is null)
+                Assert.Null(error);
+            else
+                Assert.Contains(method, Assert.IsType<InvalidInputException>(error).Message);
+        }
     }
 
     private static MemoryDataset Rows(Func<int, string> label) =>

@@ -49,7 +49,10 @@ public sealed class AmplifiedEpsilonUpgradeTests
             {
                 Updates = 20,
                 Base = default,
-                Privacy = JsonSerializer.Deserialize<PrivacySpent>(Amplified, ContractsJson.Options),
+                Privacy = JsonSerializer.Deserialize<PrivacySpent>(
+                    Amplified,
+                    ContractsJson.Options
+                ),
             },
         };
 

@@ -62,8 +62,8 @@ public static class TrainingPlanner
         ArgumentNullException.ThrowIfNull(config);
         ArgumentNullException.ThrowIfNull(dataset);
         var reading = new PlanReading(limits ?? TrainingConfigLimits.Default, config.Places);
-        var withRealStatistics = dataset;
-        dataset = DeclaredStatistics.Apply(config, dataset, reading);
+        var isDatasetPrivate = dataset.Policy is not null;
+        dataset = DeclaredStatistics.Apply(config, dataset, start, reading);
         config.Task?.Check(config, dataset, start, reading);
         start = start is null ? null : ObjectivePlanner.Prepare(start, config.HasObjective);
         if (config.ChoosesModelType)
@@ -107,8 +107,13 @@ public static class TrainingPlanner
         EncoderTuning.Check(listed, reading);
         KernelPlanner.Check(listed, reading);
         StartRules.Check(listed, dataset, start, reading);
-        DeclaredStatistics.RequireDeclared(listed, dataset, reading);
-        PrivacyPlanner.RequireNoTuning(listed, dataset, reading);
+        DeclaredStatistics.RequireDeclared(
+            listed,
+            dataset,
+            start,
+            isDatasetPrivate ? null : config.InputsExcept,
+            reading
+        );
         (listed, var inherited) = InheritedTreeSettings.Apply(listed, start);
         (listed, var texts) = TextDefaults.Decide(listed, dataset, start, reading);
         var (completed, chosen) =
@@ -134,7 +139,7 @@ public static class TrainingPlanner
             ? AdversarialRules.Check(completed, plan.Model, dataset, reading)
             : [];
         if (plan is not null && config.Privacy is not null && !reading.Failed)
-            plan = PrivacyPlanner.Complete(plan, completed, dataset, reading);
+            plan = PrivacyPlanner.Complete(plan, completed, dataset, isDatasetPrivate, reading);
         if (plan is not null)
             RefitRules.CheckHalfLife(config, plan, reading);
         var folds = CrossValidationPlanner.Plan(config, dataset, reading);
@@ -158,7 +163,6 @@ public static class TrainingPlanner
                 Notes =
                 [
                     .. config.Privacy is null ? [] : plan.Notes,
-                    .. UndeclaredCategories.Notes(listed, withRealStatistics),
                     .. JoinedRows.Notes(config, dataset),
                     .. leftOut,
                     .. start is null ? AutomaticSettings.Notes(listed, dataset) : [],

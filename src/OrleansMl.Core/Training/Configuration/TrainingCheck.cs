@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Configuration;
@@ -52,7 +53,7 @@ public static class TrainingCheck
             ],
             Parameters = ParameterCount.Of(plan.Model),
             Configuration = whole,
-            Notes = plan.Notes,
+            Notes = [.. plan.Notes, .. UndeclaredCategories.Notes(config, dataset)],
         };
 
         string Summarize(string column) =>

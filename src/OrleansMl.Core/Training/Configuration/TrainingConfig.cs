@@ -217,6 +217,9 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>The noise multiplier of the private run that this configuration describes, so that planning it again need not calibrate.</summary>
     internal double? CalibratedNoise { get; init; }
 
+    /// <summary>The result of <see cref="Privacy.NoisyRowCount"/> for a private run on a dataset that is not private. Submission draws it.</summary>
+    public long? NoisyRows { get; init; }
+
     /// <summary>Whether a pretrained encoder is fine-tuned, in full or with LoRA.</summary>
     public bool TrainsEncoders => Inputs.Any(TrainsEncoder);
 

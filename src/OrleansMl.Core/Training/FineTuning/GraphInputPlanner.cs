@@ -305,7 +305,12 @@ internal sealed class GraphInputPlanner(
             tensor,
             isExact: column.Column is { Kind: ColumnKind.Tensor, Datatype: TensorColumns.Integers }
         );
-        if (feature.Type is not (FeatureType.Binary or FeatureType.Image) && range is not null)
+        // A private training knows no statistics of the rows.
+        if (
+            feature.Type is not (FeatureType.Binary or FeatureType.Image)
+            && range is not null
+            && config.Privacy is null
+        )
             CheckIntegers(column, tensor, range);
         if (column.Kind is ColumnKind.Tensor)
             return TensorInputPlanner.Plan(feature, column, tensor, range);

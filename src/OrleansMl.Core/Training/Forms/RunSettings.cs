@@ -50,6 +50,7 @@ public sealed record RunSettings(
         written = written with
         {
             CalibratedNoise = spec.Privacy?.NoiseMultiplier,
+            NoisyRows = spec.Privacy?.Rows,
             KeepsNumericIds = spec.KeepsNumericIds,
             Encoders = [.. (spec.Encoders ?? []).Select(encoder => new EncoderFile(encoder, ""))],
         };

@@ -4,6 +4,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Privacy;
 
@@ -11,11 +12,16 @@ namespace OrleansMl.Core.Training.Privacy;
 internal static class DeclaredStatistics
 {
     private const string Train = "train";
+    private const int MaxListed = 50;
 
-    /// <summary>Returns the manifest to plan with. Reports declarations that do not fit, and a private dataset without <c>privacy</c>.</summary>
+    /// <summary>
+    /// Returns the manifest to plan with. With <c>privacy</c>, it is the dataset's public view, so the plan cannot depend on a row.
+    /// Reports declarations that do not fit, and a private dataset without <c>privacy</c>.
+    /// </summary>
     public static DatasetManifest Apply(
         TrainingConfig config,
         DatasetManifest dataset,
+        ModelStart? start,
         DocumentParseContext reading
     )
     {
@@ -42,84 +48,128 @@ internal static class DeclaredStatistics
         if (reading.Failed)
             return dataset;
 
-        var replaced = dataset
-            .Schema.Where(column =>
-                dataset.Policy is not null
-                || column.Kind is ColumnKind.Boolean
-                || declared.ContainsKey(column.Name)
-                || IsHashedText(config, column.Name)
-            )
-            .ToDictionary(
-                column => column.Name,
-                column => Describe(config, column, declared.GetValueOrDefault(column.Name))
+        if (dataset.Policy is null)
+            dataset = PrivacyPolicies.ToPublicView(
+                dataset,
+                config.NoisyRows ?? NoisyRowCount.Preview(dataset)
             );
+
+        var schema = dataset
+            .Schema.Select(column =>
+                column.Kind is ColumnKind.Integer && IsReadAsNumber(column.Name)
+                    ? column with
+                    {
+                        Kind = ColumnKind.Number,
+                    }
+                    : column
+            )
+            .ToList();
+        var statistics = new SplitStatistics
+        {
+            Split = Train,
+            Rows = dataset.Rows,
+            Columns = schema.ConvertAll(column =>
+                Describe(config, column, declared.GetValueOrDefault(column.Name))
+            ),
+        };
         return dataset with
         {
-            Statistics = dataset.Policy is null
-                ? [.. dataset.Statistics.Select(split => Replace(split, replaced))]
-                :
-                [
-                    new SplitStatistics
-                    {
-                        Split = Train,
-                        Rows = dataset.Rows,
-                        Columns = [.. replaced.Values],
-                    },
-                ],
-            Policy = dataset.Policy is { } policy ? policy with { Columns = declared } : null,
+            Schema = schema,
+            Statistics = [statistics],
+            Policy = dataset.Policy! with { Columns = declared },
         };
+
+        // A model that remembered "integers" would reveal that no row has a fraction.
+        bool IsReadAsNumber(string column) =>
+            declared.GetValueOrDefault(column) is not { Values.Count: > 0 }
+            && ListFeatures(config)
+                .All(feature => feature.Column != column || feature.Type is FeatureType.Number)
+            && (
+                start is not { Graph: null }
+                || start.InputTypes().GetValueOrDefault(column, FeatureType.Number)
+                    is FeatureType.Number
+            );
     }
 
-    /// <summary>Reports the features whose declaration lacks what their type needs.</summary>
+    /// <summary>Reports the declarations that the run lacks. They follow from the columns' types, never from their values.</summary>
     /// <param name="config">The configuration, with its inputs listed.</param>
     /// <param name="dataset">The result of <see cref="Apply"/>.</param>
-    /// <param name="reading">Receives the errors.</param>
+    /// <param name="start">An imported graph takes numbers unscaled, so they need no range.</param>
+    /// <param name="except">If inputs are chosen and no owner has decided which columns are usable: the excluded ones. Otherwise null.</param>
+    /// <param name="reading">Receives the error.</param>
     public static void RequireDeclared(
         TrainingConfig config,
         DatasetManifest dataset,
+        ModelStart? start,
+        IReadOnlyList<string>? except,
         DocumentParseContext reading
     )
     {
         if (config.Privacy is null)
             return;
 
-        var statistics = dataset.Statistics.FirstOrDefault(split => split.Split == Train)?.Columns;
-        foreach (var (path, name, type) in ListFeatures(config))
-        {
-            var isDeclared = dataset.Policy is not null || config.Privacy.Columns.ContainsKey(name);
-            var column = statistics?.FirstOrDefault(column => column.Column == name);
-            if (isDeclared && column is not null && FindMissing(type, column) is { } example)
-                reading.ReportKey(
-                    path,
-                    "column",
-                    $"private training may not inspect the data to find the range or categories of column '{name}'. Declare them under privacy.columns, such as {name}: {example}."
-                );
-        }
+        var isGraph = start?.Graph is not null;
+        var statistics = dataset.Statistics[0].Columns.ToDictionary(column => column.Column);
+        var listed = ListFeatures(config)
+            .Where(feature =>
+                !isGraph
+                || feature.Type is not FeatureType.Number
+                || config.Outputs.Any(output => output.Column == feature.Column)
+            )
+            .ToList();
+
+        // Leaving these out silently could train a model on next to nothing.
+        var unchosen = dataset
+            .Schema.Where(column =>
+                !isGraph
+                && except?.Contains(column.Name) is false
+                && PublicColumns.NeedsDeclaration(column)
+                && !dataset.Policy!.Columns.ContainsKey(column.Name)
+                && !listed.Exists(feature => feature.Column == column.Name)
+            )
+            .Select(column => (Column: column.Name, Type: DefaultTypeOf(column)))
+            .ToList();
+        var missing = unchosen
+            .Concat(listed)
+            .Where(feature => statistics.ContainsKey(feature.Column))
+            .Select(feature =>
+                (feature.Column, Example: FindMissing(feature.Type, statistics[feature.Column]))
+            )
+            .Where(feature => feature.Example is not null)
+            .DistinctBy(feature => feature.Column)
+            .Select(feature => $"{feature.Column}: {feature.Example}")
+            .ToList();
+        if (missing.Count == 0)
+            return;
+
+        var more = missing.Count > MaxListed ? $", and {missing.Count - MaxListed:N0} more" : "";
+        var alternative =
+            unchosen.Count > 0 ? " Exclude unwanted columns with input_features.except." : "";
+        reading.ReportKey(
+            "privacy",
+            $"a model with a privacy guarantee may not take ranges or categories from the rows. Declare them under privacy.columns, with publicly known values in place of these examples: {string.Join(", ", missing.Take(MaxListed))}{more}.{alternative}"
+        );
     }
 
     /// <summary>Lists the columns that the inputs and outputs read.</summary>
-    public static IEnumerable<(string Path, string Column, FeatureType Type)> ListFeatures(
+    public static IEnumerable<(string Column, FeatureType Type)> ListFeatures(
         TrainingConfig config
     ) =>
         config
-            .Inputs.Select((input, i) => ($"input_features[{i}]", input.Column, input.Type))
+            .Inputs.Select(input => (input.Column, input.Type))
             .Concat(
                 config
-                    .Outputs.Select(
-                        (output, i) => ($"output_features[{i}]", output.Column, output.Type)
-                    )
+                    .Outputs.Select(output => (output.Column, output.Type))
                     .Where(output => output.Type is not FeatureType.Loss)
             );
 
-    /// <summary>
-    /// Returns whether the configuration itself lists a column, and only as a text input. Hashing fits nothing to the rows, and
-    /// <see cref="Apply"/> hides whether some of them lack a text, so the column needs no declaration.
-    /// </summary>
-    public static bool IsHashedText(TrainingConfig config, string column) =>
-        config.InputsExcept is null
-        && config.Inputs.Any(input => input.Column == column)
-        && ListFeatures(config)
-            .All(feature => feature.Column != column || feature.Type is FeatureType.Text);
+    private static FeatureType DefaultTypeOf(DatasetColumn column) =>
+        column.Kind switch
+        {
+            ColumnKind.Text => FeatureType.Category,
+            ColumnKind.Date => FeatureType.Date,
+            _ => FeatureType.Number,
+        };
 
     private static string? FindMissing(FeatureType type, ColumnStatistics column) =>
         type switch
@@ -164,18 +214,4 @@ internal static class DeclaredStatistics
             Missing = isCategorical ? 1 : 0,
         };
     }
-
-    private static SplitStatistics Replace(
-        SplitStatistics split,
-        Dictionary<string, ColumnStatistics> replaced
-    ) =>
-        split with
-        {
-            Columns =
-            [
-                .. split.Columns.Select(column =>
-                    replaced.GetValueOrDefault(column.Column, column)
-                ),
-            ],
-        };
 }

@@ -26,7 +26,7 @@ public sealed record PrivacyConfig
     /// <summary>Public ranges and values, by column name.</summary>
     [Key(
         "The publicly known range or possible values of each column. Preprocessing uses these instead of statistics computed from the data.",
-        Unset = "the dataset's statistics; a private dataset supplies its declared ranges and values instead"
+        Unset = "the declarations of a private dataset; a run that reads an undeclared column is rejected"
     )]
     [Count(1, PrivacyPolicy.MaxColumns, Keys = "column names")]
     public IReadOnlyDictionary<string, PublicColumn> Columns { get; init; } =

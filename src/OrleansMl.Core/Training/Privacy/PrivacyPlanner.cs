@@ -1,13 +1,12 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Privacy;
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Privacy;
+using OrleansMl.Core.Reports;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Schedules;
 
 namespace OrleansMl.Core.Training.Privacy;
@@ -16,61 +15,46 @@ namespace OrleansMl.Core.Training.Privacy;
 internal static class PrivacyPlanner
 {
     private const long MaxSteps = 100_000;
-    private const int MaxNamedColumns = 10;
-
-    /// <summary>Reports the settings that need exact values from the held-out rows of a private dataset.</summary>
-    public static void RequireNoTuning(
-        TrainingConfig config,
-        DatasetManifest dataset,
-        DocumentParseContext reading
-    )
-    {
-        foreach (var (i, output) in config.Outputs.Index())
-        {
-            if (dataset.Policy is not null && output.Threshold is { Value: null })
-                reading.ReportKey(
-                    $"output_features[{i}].threshold",
-                    "a threshold cannot be tuned on a private dataset; set a fixed one, such as threshold: 0.2."
-                );
-        }
-    }
 
     /// <summary>Adds the guarantee to a plan, or reports why there can be none.</summary>
     /// <param name="config">The configuration, with its inputs listed.</param>
     /// <param name="dataset">The dataset, with declared statistics.</param>
+    /// <param name="isDatasetPrivate">Whether its owner has declared the row count, which then costs nothing.</param>
     /// <param name="reading">Receives the errors.</param>
     public static TrainingPlan Complete(
         TrainingPlan plan,
         TrainingConfig config,
         DatasetManifest dataset,
+        bool isDatasetPrivate,
         DocumentParseContext reading
     )
     {
-        var rows = dataset.Statistics.First(split => split.Split == "train").Rows;
+        var rows = dataset.Rows;
+        var countEpsilon = isDatasetPrivate ? 0 : NoisyRowCount.EpsilonOf(config.Privacy!);
         var length = new TrainingLength(rows, plan.Trainer);
         CheckLayers(plan.Model, reading);
-        if (dataset.Policy is not null)
-            CheckPromotion(config, plan.Model, reading);
+        CheckPromotion(config, plan.Model, reading);
         if (length.TotalSteps > MaxSteps)
             reading.ReportKey(
                 "trainer.epochs",
                 $"private training takes at most {MaxSteps:N0} steps, got {length.TotalSteps:N0}; use fewer epochs or larger batches."
             );
-        if (reading.Failed || Calibrate(config, length, reading) is not { } guarantee)
+        if (reading.Failed || Calibrate(config, length, countEpsilon, reading) is not { } guarantee)
             return plan;
 
-        guarantee = guarantee with { NotCovered = [.. ListNotCovered(config, dataset)] };
+        guarantee = guarantee with { NotCovered = [.. ListNotCovered(config, isDatasetPrivate)] };
         return plan with
         {
-            Privacy = new PrivacyPlan(guarantee, length),
+            Privacy = new PrivacyPlan(guarantee, length, countEpsilon),
             Diagnoses = false,
-            Notes = [.. Describe(guarantee, dataset, rows), .. plan.Notes],
+            Notes = [.. Describe(guarantee, rows), .. plan.Notes],
         };
     }
 
     private static PrivacyGuarantee? Calibrate(
         TrainingConfig config,
         TrainingLength length,
+        double countEpsilon,
         DocumentParseContext reading
     )
     {
@@ -85,10 +69,11 @@ internal static class PrivacyPlanner
                 ClipNorm = privacy.ClipNorm,
                 SamplingRate = rate,
                 Steps = length.TotalSteps,
+                Rows = length.Rows,
                 NoiseMultiplier = config.CalibratedNoise
                     ?? NoiseCalibration.FindNoise(
                         PrivacyAccountants.Pld,
-                        privacy.Epsilon,
+                        privacy.Epsilon - countEpsilon,
                         privacy.Delta,
                         rate,
                         length.TotalSteps
@@ -129,87 +114,49 @@ internal static class PrivacyPlanner
         var available = PrivateMetrics.ListNames(model.Heads).ToList();
         foreach (var (i, text) in (config.Promotion?.When ?? []).Index())
         {
-            if (
-                PromotionRule.TryParse(text, out var rule, out _)
-                && rule.Metrics.Select(metric => metric.Metric).Except(available).FirstOrDefault()
-                    is { } missing
-            )
+            if (!PromotionRule.TryParse(text, out var rule, out _))
+                continue;
+
+            // Reports and leakage checks look at the exact rows.
+            var missing = rule
+                .Metrics.Select(metric => metric.Metric)
+                .Except(available)
+                .Concat(
+                    rule.ReportedMetrics.Where(metric =>
+                            metric
+                                is not {
+                                    Section: ReportSections.Privacy,
+                                    Name: "epsilon" or "delta"
+                                }
+                        )
+                        .Select(metric => $"{metric}")
+                )
+                .Concat(rule.TestsWarnings ? ["warnings"] : [])
+                .FirstOrDefault();
+            if (missing is not null)
                 reading.ReportKey(
                     "promotion",
                     $"when[{i}]",
-                    $"the metric '{missing}' is not computed on a private dataset; use {string.Join(", ", available)}."
+                    $"the metric '{missing}' is not computed with differential privacy; use {string.Join(", ", available)}."
                 );
         }
     }
 
-    private static IEnumerable<string> ListNotCovered(
-        TrainingConfig config,
-        DatasetManifest dataset
-    )
+    private static IEnumerable<string> ListNotCovered(TrainingConfig config, bool isDatasetPrivate)
     {
         if (config.StartFrom is { } start)
             yield return $"the training of {start.Model}, from which this model starts";
-        if (PrivacyPolicies.FindUncoveredSplit(dataset) is { } split)
-        {
-            var remedy =
-                split is PrivacyPolicies.SplitOfRepeats
-                    ? "import the rows with --split-key, or again once the dataset is private"
-                    : "import the dataset with the default split by hash";
-            yield return $"the dataset's {split}, in which one added row can change several training rows ({remedy})";
-        }
-        if (dataset.Policy is not null)
-        {
-            yield return "the dataset's schema and declared row count, which are public";
-            yield break;
-        }
-
-        var fitted = DeclaredStatistics
-            .ListFeatures(config)
-            .Select(feature => feature.Column)
-            .Where(column =>
-                !config.Privacy!.Columns.ContainsKey(column) && IsFitted(config, dataset, column)
-            )
-            .Distinct()
-            .ToList();
-        if (fitted.Count > 0)
-        {
-            var named = string.Join(", ", fitted.Take(MaxNamedColumns).Select(name => $"'{name}'"));
-            var more = fitted.Count > MaxNamedColumns ? " and others" : "";
-            yield return $"the scaling, categories and classes of {named}{more}, which the model file contains (declare them under privacy.columns)";
-        }
-        if (
-            ProbabilisticLabels
-                .FindAll(dataset, config.Outputs.Select(output => output.Column))
-                .Count > 0
-        )
-            yield return "the label model, which was fitted on all rows";
-        if (config.InputsExcept is not null)
-            yield return "the choice of input columns";
-        if (config.Outputs.Any(output => output.Threshold is { Value: null }))
-            yield return "the validation rows, on which the threshold is tuned";
-        yield return "the row count, metrics, warnings, reports and drift reference, which are exact (make the dataset private to protect them)";
+        yield return isDatasetPrivate
+            ? "the dataset's schema and declared row count, which are public"
+            : "the dataset's schema, which is public";
     }
 
-    private static bool IsFitted(TrainingConfig config, DatasetManifest dataset, string column) =>
-        dataset.Schema.First(other => other.Name == column).Kind is not ColumnKind.Boolean
-        && !DeclaredStatistics.IsHashedText(config, column)
-        && config.Inputs.Where(input => input.Column == column).ToList() switch
-        {
-            [{ Type: FeatureType.Image, Preprocessing.Scaling: ScalingKind.Unit }] => false,
-            _ => true,
-        };
-
-    private static IEnumerable<string> Describe(
-        PrivacyGuarantee guarantee,
-        DatasetManifest dataset,
-        long rows
-    )
+    private static IEnumerable<string> Describe(PrivacyGuarantee guarantee, long rows)
     {
         yield return $"Differential privacy: epsilon {guarantee.Epsilon} at delta {guarantee.Delta:0.##########} per row, with noise multiplier {guarantee.NoiseMultiplier:G3} over {guarantee.Steps:N0} steps.";
         yield return $"Not covered by differential privacy: {string.Join("; ", guarantee.NotCovered)}.";
-        if (dataset.Policy is not null)
-            yield return "The dataset is private, so metrics contain noise. A split with few rows gets no metrics. A row is skipped if its target is missing or is not one of the declared classes.";
+        yield return "Metrics and row counts contain noise. A split with few rows gets no metrics. A row is skipped if its target is missing or is not one of the declared classes.";
         if (guarantee.Delta * rows >= 1)
-            yield return $"The privacy guarantee is weak, because delta is too large for {rows:N0} training rows. Set privacy.delta below 1 / {rows:N0}.";
+            yield return $"The privacy guarantee is weak, because delta is too large for about {rows:N0} training rows. Set privacy.delta below 1 / {rows:N0}.";
     }
 }

@@ -88,6 +88,11 @@ internal static class PrivacyRules
                     $"{path}.type",
                     "a representation is trained by comparing rows with each other, which differential privacy does not allow."
                 );
+            if (output.Threshold is { Value: null })
+                reading.ReportKey(
+                    $"{path}.threshold",
+                    "a threshold cannot be tuned with differential privacy, because it would come from single validation rows; set a fixed one, such as threshold: 0.2."
+                );
             if (output.Loss.ClassWeights.Weighting is not ClassWeighting.None)
                 reading.ReportKey(
                     $"{path}.loss.class_weights",

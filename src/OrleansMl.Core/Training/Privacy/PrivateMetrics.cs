@@ -7,7 +7,7 @@ using OrleansMl.Core.Training.Metrics;
 namespace OrleansMl.Core.Training.Privacy;
 
 /// <summary>
-/// Scores a model on held-out rows of a private dataset with the Laplace mechanism. For each output, a row adds a total of 1 to a small
+/// Scores a model on held-out rows with the Laplace mechanism. For each output, a row adds a total of 1 to a small
 /// histogram, and all metrics derive from the noisy histograms. A row belongs to one split, so the run's ε covers this too.
 /// </summary>
 /// <param name="heads">The model's outputs.</param>
@@ -54,7 +54,7 @@ public sealed class PrivateMetrics(IReadOnlyList<HeadPlan> heads)
 
     /// <summary>Adds noise and returns the metrics, or null if there are too few rows to stand out from the noise. Call this once.</summary>
     /// <param name="split">The split's name.</param>
-    /// <param name="epsilon">The run's ε.</param>
+    /// <param name="epsilon">The ε that the run may spend on a held-out row.</param>
     /// <param name="random">The source of the noise.</param>
     public Evaluation? Release(string split, double epsilon, SecureRandom random)
     {

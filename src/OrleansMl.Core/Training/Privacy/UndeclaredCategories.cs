@@ -5,13 +5,15 @@ using OrleansMl.Core.Training.Configuration.Features;
 namespace OrleansMl.Core.Training.Privacy;
 
 /// <summary>Detects misspelled categories under <c>privacy.columns</c>, which would silently disable an input.</summary>
-internal static class UndeclaredCategories
+public static class UndeclaredCategories
 {
     // Omitting rare categories is usually deliberate.
     private const int MaxPercent = 20;
 
-    /// <summary>Returns a note for each text column whose declaration misses many rows. The notes reveal no values or counts.</summary>
-    /// <param name="config">The configuration, with its inputs listed.</param>
+    /// <summary>
+    /// Returns a note for each text column whose declaration misses many rows. The notes depend on the rows, so they are only for the
+    /// submitter, and must not be stored with the run or its version.
+    /// </summary>
     /// <param name="dataset">The manifest with its real statistics. A private dataset is never inspected.</param>
     public static IEnumerable<string> Notes(TrainingConfig config, DatasetManifest dataset)
     {
@@ -38,6 +40,6 @@ internal static class UndeclaredCategories
             dataset.Schema.Any(column => column.Name == name && column.Kind is ColumnKind.Text)
             && DeclaredStatistics
                 .ListFeatures(config)
-                .Any(feature => feature.Column == name && feature.Type is FeatureType.Category);
+                .All(feature => feature.Column != name || feature.Type is FeatureType.Category);
     }
 }

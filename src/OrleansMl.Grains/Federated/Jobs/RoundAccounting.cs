@@ -58,13 +58,7 @@ internal static class RoundAccounting
         )
             return;
 
-        var affordable = await CountAffordableAsync(
-            state with
-            {
-                Spec = next,
-            },
-            cancellationToken
-        );
+        var affordable = await CountAffordableAsync(state with { Spec = next }, cancellationToken);
         if (affordable <= state.Succeeded)
             throw new InvalidInputException(
                 $"federated job '{next.Name}', cohort.sit_out_rounds: with {next.Cohort.SitOutRounds}, the next round would exceed the budget of epsilon {privacy.Epsilon}. Enrol more devices, or cancel the job, which registers its latest weights."

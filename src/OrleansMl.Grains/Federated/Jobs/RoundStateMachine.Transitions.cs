@@ -20,10 +20,7 @@ internal sealed partial class RoundStateMachine
         )
             next = next with
             {
-                BudgetRounds = await RoundAccounting.CountAffordableAsync(
-                    next,
-                    cancellationToken
-                ),
+                BudgetRounds = await RoundAccounting.CountAffordableAsync(next, cancellationToken),
             };
 
         if (!await RoundAccounting.CanAffordNextAsync(next, cancellationToken))

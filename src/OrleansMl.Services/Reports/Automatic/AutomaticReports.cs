@@ -7,6 +7,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
@@ -146,6 +147,10 @@ internal sealed partial class AutomaticReports(
 
         var request = new ReportDocument { Model = $"{version}" };
         var subject = await ReportSubject.FindAsync(grains, request, stop);
+        if (subject.Version.Lineage.Protects(subject.Dataset?.Id))
+            throw new InvalidInputException(
+                "its privacy guarantee would not cover a report on its training dataset"
+            );
         if (subject.Dataset is { } dataset)
             projects.Require(
                 version.Name,

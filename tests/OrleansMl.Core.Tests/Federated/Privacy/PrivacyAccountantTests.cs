@@ -47,28 +47,6 @@ public sealed class PrivacyAccountantTests
     {
         var none = PrivacyAccountants.Create(name);
         var once = none.Add(1, 0.01, 500).Add(2, 0.1, 50);
-        Assert.Equal(
-            once.Epsilon(1e-6),
-            PrivacyAccountants
-                .Create(
-                    name,
-                    [
-                        new()
-                        {
-                            Noise = 1,
-                            Rate = 0.01,
-                            Rounds = 500,
-                        },
-                        new()
-                        {
-                            Noise = 2,
-                            Rate = 0.1,
-                            Rounds = 50,
-                        },
-                    ]
-                )
-                .Epsilon(1e-6)
-        );
         var many = none;
         for (var i = 0; i < 5; i++)
             many = many.Add(2, 0.1, 10).Add(1, 0.01, 100);

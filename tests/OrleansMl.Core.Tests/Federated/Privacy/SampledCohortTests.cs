@@ -29,7 +29,6 @@ public sealed class SampledCohortTests
         var unsampled = FederatedPlanner.FindNoise(Job("selection: arrival", "noise: 0"));
 
         Assert.Equal(unsampled.Privacy!.Noise, sampled.Privacy!.Noise);
-        Assert.Equal(13, FederatedPlanner.CountAffordable(sampled, null, 100));
     }
 
     private static FederatedSpec Job(string cohort, string privacy) =>

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Training.Architectures;
 
@@ -23,12 +24,18 @@ public sealed class UndeclaredCategoriesTests
             dataset: customers
             input_features: [{ name: city, type: category }]
             output_features: [{ name: segment, type: category }]
-            privacy: { epsilon: 3, columns: { city: { values: [{{declared}}] } } }
+            privacy: { epsilon: 3, columns: { city: { values: [{{declared}}] }, segment: { values: [gold, none] } } }
             """;
 
-        var notes = string.Join('\n', TrainingPlanner.Plan(yaml, customers).Notes);
+        var config = TrainingConfigParser.Parse(yaml);
+        var plan = TrainingPlanner.Plan(config, customers);
+
+        var notes = string.Join('\n', TrainingCheck.Of(config, customers, plan).Notes);
 
         Assert.Equal(hasNote, notes.Contains("'city' are not listed", StringComparison.Ordinal));
         Assert.DoesNotContain("Oslo", notes);
+
+        // The plan's notes are stored with the version.
+        Assert.DoesNotContain("are not listed", string.Join('\n', plan.Notes));
     }
 }
