@@ -167,7 +167,9 @@ def test_the_rows_of_a_version_that_was_rolled_back_do_not_bring_it_back(silo):
 
     loop.client.set_alias(f"{loop.name}@{sound}")
     status = loop.cycle()
-    loop.cycle(draw(100, 3))
+    assert "suspended" in status.summary
+    loop.client.set_alias(f"{loop.name}@{sound}", resume=True)
+    assert loop.cycle(draw(100, 3)).held_rows == 600
 
     assert (status.champion, status.held_rows) == (sound, 600)
     assert loop.rmse(draw(500, 99)) < 1.5

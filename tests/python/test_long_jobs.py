@@ -113,7 +113,7 @@ def test_a_long_job_follows_drift_and_keeps_a_better_champion(silo, feeds, tmp_p
     assert accuracy_after(BAD, NEW) > 0.85
 
     client.set_alias(snapshot(silo, job)["version"])
-    client.set_alias(f"{MODEL}@{good}")
+    client.set_alias(f"{MODEL}@{good}", resume=True)
     assert accuracy_after(BAD, NEW) > 0.85
     assert accuracy_after(NEW, NEW) > 0.85
     assert accuracy_after(OLD, OLD) > 0.85

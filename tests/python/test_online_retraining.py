@@ -62,8 +62,8 @@ class Parcels:
     def publish(self, rows):
         self.call("POST", "topics", "/events", {"events": [{"data": row} for row in rows[:EVERY].to_dict("records")]})
 
-    def promote(self, version):
-        self.call("PUT", "models", "/aliases/champion", {"version": version})
+    def promote(self, version, resume=True):
+        self.call("PUT", "models", "/aliases/champion", {"version": version, "resume": resume})
 
     def run(self):
         run = self.call("GET", "runs")
@@ -121,8 +121,13 @@ def test_the_run_follows_a_retraining_and_a_rollback_but_no_rejected_version(mod
     assert model.learn(OLD) == 2
     assert (model.served(), model.predict()) == (7, "early")
 
+    model.promote(2, resume=False)
+    model.publish(OLD)
+    model.wait_for_pause("suspended")
+    assert (model.served(), model.latest()) == (2, 7)
+
     model.promote(2)
-    assert model.learn(OLD) == 2
+    assert model.parent_of(8) == 2
     assert model.run()["spec"]["eventsBefore"] == 4 * EVERY
 
 

@@ -146,6 +146,10 @@ internal static class ComparisonCommands
             "--forward-only",
             "Promote only a newer version that is compatible with existing callers."
         );
+        var expected = command.Option<int?>(
+            "--expected VERSION",
+            "Promote only if the alias still points at this version. Pass 0 if it must not exist yet."
+        );
         var alias = command.Option<string?>(
             "--alias ALIAS",
             "The alias to move, and to compare with. Default: champion."
@@ -159,6 +163,7 @@ internal static class ComparisonCommands
                 ["latency_p99_ms"] = session.Get(latency),
                 ["forward_only"] = session.Get(forwardOnly) ? true : null,
                 ["alias"] = session.Get(alias),
+                ["expected"] = session.Get(expected),
             };
     }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using OrleansMl.Cli.Effects;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Effects;
+using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Cli.Models;
 
@@ -32,6 +33,10 @@ internal static class ModelAliasCommand
         var force = command.Option<bool>(
             "--force",
             "Move the alias even if a serving silo can't load the version."
+        );
+        var resume = command.Option<bool>(
+            "--resume",
+            "Let automatic promotions go on. Otherwise a move to an earlier version suspends them."
         );
         var dryRun = EffectText.AddDryRun(command);
         command.Examples(
@@ -69,10 +74,14 @@ internal static class ModelAliasCommand
                 ? await session.Client.Models.MoveAliasAsync(
                     name,
                     session.Get(alias),
-                    number,
-                    session.Get(expected),
-                    session.Get(reason),
-                    session.Get(force),
+                    new AliasMoveRequest
+                    {
+                        Version = number,
+                        Expected = session.Get(expected),
+                        Reason = session.Get(reason),
+                        Force = session.Get(force),
+                        Resume = session.Get(resume),
+                    },
                     session.Stopping
                 )
                 : await session.Client.Models.RemoveAliasAsync(

@@ -52,6 +52,7 @@ internal static class ModelReviewCommands
     public static Command Approve()
     {
         Option<bool>? keep = null;
+        Option<int?>? expected = null;
         var command = Build(
             "approve",
             "Approve a proposed version and serve it.",
@@ -61,14 +62,22 @@ internal static class ModelReviewCommands
                 var model = await session.Client.Models.ApproveAsync(
                     name,
                     reference,
-                    reason,
-                    keepsAlias,
+                    new ProposalRequest
+                    {
+                        Reason = reason,
+                        KeepsAlias = keepsAlias,
+                        Expected = session.Get(expected!),
+                    },
                     session.Stopping
                 );
                 if (!keepsAlias)
                     await WarnIfNotChampionAsync(session, name, reference);
                 return model;
             }
+        );
+        expected = command.Option<int?>(
+            "--expected VERSION",
+            "Approve only if this version is still the champion; otherwise exit with code 4."
         );
         keep = command.Option<bool>(
             "--keep-alias",

@@ -1,6 +1,7 @@
 using OrleansMl.Cli.Effects;
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Batching;
 
 namespace OrleansMl.Cli.Models;
@@ -33,6 +34,8 @@ internal static class ModelText
             session.Line(
                 $"versions need approval{(model.Review.Owner.Length > 0 ? $" by {model.Review.Owner}" : "")}"
             );
+        foreach (var rollback in model.Suspensions ?? [])
+            session.Line(new ServingGate(model).FindSuspension(rollback.Alias)!);
         if (model.Proposals.Count > 0)
             session.Table(
                 model.Proposals.Take(ShownMoves),

@@ -78,6 +78,10 @@ internal static class TrafficCommand
             "--force",
             "Apply the change even if a serving silo can't load a version."
         );
+        var expected = command.Option<long?>(
+            "--expected REVISION",
+            "Apply the change only if the serving policy still has this revision; otherwise exit with code 4."
+        );
         command.Examples(
             "oml model traffic set fashion --split champion=9 --split 7=1",
             "oml model traffic set fashion --file canary.json",
@@ -133,7 +137,7 @@ internal static class TrafficCommand
                 {
                     Traffic = traffic,
                 },
-                now.Revision,
+                session.Get(expected) ?? now.Revision,
                 session.Get(force),
                 session.Stopping
             );
@@ -211,13 +215,31 @@ internal static class TrafficCommand
             "--reason",
             "The reason for this action. The reason is recorded in the history of the model's aliases."
         );
+        var expected = command.Option<int?>(
+            "--expected VERSION",
+            "Act only if the canary still rolls out this version; otherwise exit with code 4."
+        );
+        var experiment = command.Option<long?>(
+            "--expected-experiment N",
+            "Act only if this is still the experiment, which changes with the traffic policy."
+        );
+        var step = command.Option<int?>(
+            "--expected-step INDEX",
+            "Act only if the canary is still at this step. The first is 0."
+        );
         command.Examples($"oml model traffic {name} fashion --reason 'looks fine'");
         return command.Shows(
             session =>
                 session.Client.Models.MoveCanaryAsync(
                     session.Get(model),
-                    action,
-                    session.Get(reason),
+                    new CanaryActionRequest
+                    {
+                        Action = action,
+                        Reason = session.Get(reason),
+                        Expected = session.Get(expected),
+                        ExpectedExperiment = session.Get(experiment),
+                        ExpectedStep = session.Get(step),
+                    },
                     session.Stopping
                 ),
             TrafficText.Show

@@ -48,7 +48,15 @@ public interface IModelsClient
         CancellationToken cancellationToken = default
     );
 
-    /// <inheritdoc cref="ModelsClient.MoveAliasAsync"/>
+    /// <inheritdoc cref="ModelsClient.MoveAliasAsync(string, string, AliasMoveRequest, CancellationToken)"/>
+    Task<ModelSnapshot> MoveAliasAsync(
+        string model,
+        string alias,
+        AliasMoveRequest request,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.MoveAliasAsync(string, string, int, int?, string?, bool, CancellationToken)"/>
     Task<ModelSnapshot> MoveAliasAsync(
         string model,
         string alias,
@@ -83,7 +91,15 @@ public interface IModelsClient
         CancellationToken cancellationToken = default
     );
 
-    /// <inheritdoc cref="ModelsClient.ApproveAsync"/>
+    /// <inheritdoc cref="ModelsClient.ApproveAsync(string, string, ProposalRequest, CancellationToken)"/>
+    Task<ModelSnapshot> ApproveAsync(
+        string model,
+        string reference,
+        ProposalRequest request,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.ApproveAsync(string, string, string?, bool, CancellationToken)"/>
     Task<ModelSnapshot> ApproveAsync(
         string model,
         string reference,
@@ -167,7 +183,14 @@ public interface IModelsClient
         CancellationToken cancellationToken = default
     );
 
-    /// <inheritdoc cref="ModelsClient.MoveCanaryAsync"/>
+    /// <inheritdoc cref="ModelsClient.MoveCanaryAsync(string, CanaryActionRequest, CancellationToken)"/>
+    Task<TrafficSnapshot> MoveCanaryAsync(
+        string model,
+        CanaryActionRequest request,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="ModelsClient.MoveCanaryAsync(string, CanaryAction, string?, CancellationToken)"/>
     Task<TrafficSnapshot> MoveCanaryAsync(
         string model,
         CanaryAction action,

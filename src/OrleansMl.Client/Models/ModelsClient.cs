@@ -94,21 +94,18 @@ public sealed partial class ModelsClient : IModelsClient
         bool force = false,
         CancellationToken cancellationToken = default
     ) =>
-        Path(model)
-            .Add("aliases", alias)
-            .PutAsync<ModelSnapshot>(
-                GatewayContent.Json(
-                    new AliasMoveRequest
-                    {
-                        Version = version,
-                        Expected = expected,
-                        Reason = reason,
-                        Force = force,
-                        CommandId = CommandId.New(_transport.Options.TimeProvider),
-                    }
-                ),
-                cancellationToken
-            );
+        MoveAliasAsync(
+            model,
+            alias,
+            new AliasMoveRequest
+            {
+                Version = version,
+                Expected = expected,
+                Reason = reason,
+                Force = force,
+            },
+            cancellationToken
+        );
 
     /// <summary>Removes an alias.</summary>
     /// <exception cref="OrleansMlException">
@@ -416,19 +413,11 @@ public sealed partial class ModelsClient : IModelsClient
         string? reason = null,
         CancellationToken cancellationToken = default
     ) =>
-        Path(model)
-            .Add("traffic", "canary")
-            .PostAsync<TrafficSnapshot>(
-                GatewayContent.Json(
-                    new CanaryActionRequest
-                    {
-                        Action = action,
-                        Reason = reason,
-                        CommandId = CommandId.New(_transport.Options.TimeProvider),
-                    }
-                ),
-                cancellationToken
-            );
+        MoveCanaryAsync(
+            model,
+            new CanaryActionRequest { Action = action, Reason = reason },
+            cancellationToken
+        );
 
     /// <summary>Reports the actual outcomes of 1 to 1,000 predictions. Each outcome is counted only once per prediction ID.</summary>
     /// <exception cref="OrleansMlException">

@@ -57,7 +57,11 @@ public sealed class ActionInput
     /// <summary>Returns the values with which a form opens.</summary>
     internal static ActionInput Initial(HttpContext context, ActionForm form) =>
         new(context, form, Guid.NewGuid().ToString("N"), field =>
-            context.Request.Query[field.Name].LastOrDefault()
+            (
+                field.Kind is FormFieldKind.Seen
+                    ? null
+                    : context.Request.Query[field.Name].LastOrDefault()
+            )
             ?? field.Default
             ?? (field.Choices is [var first, ..] ? first.Value : "")
         );
@@ -97,6 +101,9 @@ public sealed class ActionInput
                 (int)number,
             _ => throw Invalid(name, "an integer", this[name]),
         };
+
+    /// <summary>Returns the number in a <see cref="FormFieldKind.Seen"/> field.</summary>
+    internal int Seen(string name) => Integer(name) ?? throw Invalid(name, "an integer", "");
 
     /// <summary>Returns the chosen value of a list whose values name the members of an enum.</summary>
     internal T Choice<T>(string name)

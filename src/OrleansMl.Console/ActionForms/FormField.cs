@@ -23,4 +23,8 @@ public sealed record FormField(string Name, string Label, FormFieldKind Kind = F
 
     /// <summary>Whether the field is folded away under "More options".</summary>
     public bool IsAdvanced { get; init; }
+
+    /// <summary>Returns the hidden field for a value that the page shows.</summary>
+    public static FormField Seen(string name, object value) =>
+        new(name, name, FormFieldKind.Seen) { Default = $"{value}" };
 }

@@ -26,4 +26,7 @@ public enum FormFieldKind
 
     /// <summary>A folder to upload. The field's value is its name.</summary>
     Folder,
+
+    /// <summary>The state that the page shows, from <see cref="FormField.Default"/>. It is sent back, so that a change since then is a conflict.</summary>
+    Seen,
 }

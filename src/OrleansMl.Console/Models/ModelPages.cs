@@ -106,6 +106,7 @@ internal static class ModelPages
         await models.DecideAsync(
             new ModelVersionId(model, Number(form, "version", 1)),
             form["decision"] == "approve",
+            Number(form, "expected", 0),
             Text(form, "reason"),
             Caller.Name(context),
             context.RequestAborted
@@ -124,6 +125,7 @@ internal static class ModelPages
             Version = Number(form, "version", 1),
             // Expect the version that the viewer saw, so a concurrent move is not overwritten.
             Expected = Number(form, "expected", 0),
+            Resume = form["resume"] == "true",
             Reason = Text(form, "reason"),
             By = Caller.Name(context),
         };

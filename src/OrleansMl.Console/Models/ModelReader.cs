@@ -205,6 +205,7 @@ internal sealed class ModelReader(
     public Task<ModelSnapshot> DecideAsync(
         ModelVersionId version,
         bool isApproved,
+        int expected,
         string reason,
         string by,
         CancellationToken cancellationToken
@@ -212,7 +213,7 @@ internal sealed class ModelReader(
         isApproved
             ? reviews.ApproveAsync(
                 version,
-                new ProposalRequest { Reason = reason },
+                new ProposalRequest { Reason = reason, Expected = expected },
                 by,
                 cancellationToken
             )

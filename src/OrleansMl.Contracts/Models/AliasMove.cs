@@ -31,4 +31,15 @@ public sealed record AliasMove
     /// <summary>The caller who made the request.</summary>
     [Id(5)]
     public string By { get; init; } = "";
+
+    /// <summary>
+    /// Whether automatic promotions to the alias go on after this move. Otherwise a move to an earlier version suspends them, and they stay
+    /// suspended until the alias is removed or gets the undone version or a newer one.
+    /// </summary>
+    [Id(6)]
+    public bool Resume { get; init; }
+
+    /// <summary>Whether a rule makes the move instead of a person. It then suspends nothing, and is a conflict while promotions are suspended.</summary>
+    [Id(7)]
+    public bool IsAutomatic { get; init; }
 }

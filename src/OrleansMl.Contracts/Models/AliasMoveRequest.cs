@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>The HTTP request to point an alias at a version.</summary>
@@ -20,4 +22,8 @@ public sealed record AliasMoveRequest
 
     /// <summary>Whether to move the alias even if a serving silo could not load the version.</summary>
     public bool Force { get; init; }
+
+    /// <inheritdoc cref="AliasMove.Resume"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Resume { get; init; }
 }

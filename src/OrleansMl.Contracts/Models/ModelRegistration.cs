@@ -111,4 +111,14 @@ public sealed record ModelRegistration
     [Id(71)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PromotionObstacle { get; init; }
+
+    /// <summary>Whether the promotion rules decide alone, without the comparison with the version that would be replaced.</summary>
+    [Id(250)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SkipsComparison { get; init; }
+
+    /// <summary>The scores of the version that would be replaced, on the rows of <see cref="Evaluations"/>; or null. It needs <see cref="Guard"/>.</summary>
+    [Id(251)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Training.Evaluation? ReplacedEvaluation { get; init; }
 }

@@ -68,6 +68,11 @@ public sealed record ModelSnapshot
     [Id(10)]
     public IReadOnlyList<int>? DeletedVersions { get; init; }
 
+    /// <summary>The rollbacks by people that have suspended automatic promotions, at most one per alias; null if there are none.</summary>
+    [Id(250)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AliasChange>? Suspensions { get; init; }
+
     /// <summary>In the HTTP response to an alias move or an approval, how it affects the model's dependents; null if none is affected.</summary>
     [Id(170)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -118,11 +123,12 @@ public sealed record ModelSnapshot
         : VersionStage.Experiment;
 
     /// <summary>
-    /// Checks whether a version may receive the alias <c>champion</c>. If the model requires approval, only approved versions and former
-    /// champions may receive the alias.
+    /// Checks whether a version may receive the alias <c>champion</c>, or requests through a traffic policy. If the model requires approval,
+    /// only approved versions, the champion and former champions may.
     /// </summary>
     public bool MayServe(int version) =>
         !Review.IsRequired
+        || Aliases.GetValueOrDefault(Champion) == version
         || WasChampion(version)
         || Proposals.Any(proposal => proposal.Version == version && proposal.IsApproved == true);
 

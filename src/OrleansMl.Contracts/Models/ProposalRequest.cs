@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>The HTTP request to propose, approve or decline a version.</summary>
@@ -11,4 +13,8 @@ public sealed record ProposalRequest
     /// later.
     /// </summary>
     public bool KeepsAlias { get; init; }
+
+    /// <summary>An optional guard against concurrent changes: an approval succeeds only if this version is the champion, or 0 if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Expected { get; init; }
 }

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Models;
 [Alias("oml.ReviewRules")]
 public sealed record ReviewRules
 {
-    /// <summary>Whether the alias <c>champion</c> can move only to approved versions.</summary>
+    /// <summary>Whether the alias <c>champion</c> and the traffic policy can send requests only to approved versions.</summary>
     [Id(0)]
     public bool IsRequired { get; init; }
 

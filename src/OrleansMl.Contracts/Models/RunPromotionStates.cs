@@ -18,6 +18,6 @@ public static class RunPromotionStates
     /// <summary>The version failed the check, or was declined.</summary>
     public const string Rejected = "rejected";
 
-    /// <summary>The version waits for an approval, an operator or the end of a canary release.</summary>
+    /// <summary>The version waits for an approval, an operator, the end of a canary release or the end of a rollback's suspension.</summary>
     public const string Pending = "pending";
 }

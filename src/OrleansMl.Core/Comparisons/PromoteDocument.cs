@@ -35,6 +35,20 @@ public sealed record PromoteDocument : EvaluateDocument
     )]
     public bool ForwardOnly { get; init; }
 
+    /// <summary>Whether no person decided on this promotion.</summary>
+    [Key(
+        "Do not promote while a person's rollback has suspended automatic promotions. Set it in scripts that run unattended. A flow's steps and 'forward_only' imply it."
+    )]
+    public bool Automatic { get; init; }
+
+    /// <summary>The version that the caller saw at the alias; null if the caller does not say.</summary>
+    [Key(
+        "Fail with a conflict unless the alias still points to this version. 0 means that the alias must not exist.",
+        Unset = "any version"
+    )]
+    [Range(0, int.MaxValue)]
+    public int? Expected { get; init; }
+
     /// <summary>The latency budget.</summary>
     [Key(
         "Upper limit on the p99 latency of single-row requests, in milliseconds.",

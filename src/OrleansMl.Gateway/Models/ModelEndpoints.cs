@@ -247,6 +247,7 @@ internal static class ModelEndpoints
                 Alias = name,
                 Version = request.Version,
                 Expected = request.Expected,
+                Resume = request.Resume,
                 Reason = request.Reason ?? "",
                 By = Caller.Name(context),
             },

@@ -26,6 +26,12 @@ internal sealed class ModelReviews(
     {
         var grain = grains.GetGrain<IModelGrain>(version.Name);
         var before = await grain.GetAsync(cancellationToken);
+
+        // A repeated approval finds its own version at the alias.
+        var expected =
+            before?.StageOf(version.Version) is VersionStage.Production ? null : request.Expected;
+        if (before is not null)
+            new ServingGate(before).RequireSeen(PromotionPolicy.ChampionAlias, expected);
         if (!request.KeepsAlias && before?.StoredVersions?.ContainsKey(version.Version) == true)
             ServedAliases.RequireNoOutage(
                 before,
@@ -45,13 +51,14 @@ internal sealed class ModelReviews(
         );
         return request.KeepsAlias
             ? model
-            : await PromoteAsync(model, version, by, cancellationToken);
+            : await PromoteAsync(model, version, expected, by, cancellationToken);
     }
 
     /// <summary>Makes an approved version the champion. The move gets its own audit entry, so that a search for alias moves finds it.</summary>
     private async Task<ModelSnapshot> PromoteAsync(
         ModelSnapshot before,
         ModelVersionId version,
+        int? expected,
         string by,
         CancellationToken cancellationToken
     )
@@ -62,6 +69,7 @@ internal sealed class ModelReviews(
             CommandId = Invariant($"approve/{version}/{proposal.DecidedAt:O}"),
             Alias = PromotionPolicy.ChampionAlias,
             Version = version.Version,
+            Expected = expected,
             Reason =
                 $"approved{(proposal.DecisionReason.Length > 0 ? $": {proposal.DecisionReason}" : "")}",
             By = by,

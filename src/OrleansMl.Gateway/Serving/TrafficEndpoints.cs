@@ -112,6 +112,9 @@ internal static class TrafficEndpoints
             {
                 CommandId = CommandIds.Take(request.CommandId),
                 Action = request.Action,
+                Expected = request.Expected,
+                ExpectedExperiment = request.ExpectedExperiment,
+                ExpectedStep = request.ExpectedStep,
                 Reason = request.Reason ?? "",
                 By = Caller.Name(context),
             },

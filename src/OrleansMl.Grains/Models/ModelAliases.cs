@@ -22,15 +22,12 @@ internal sealed class ModelAliases(string name, ModelOptions options, TimeProvid
         if (move.Version is { } version)
             state.RequireVersion(name, version);
 
-        var from = Find(state.Aliases, move.Alias);
-        if (move.Expected is { } expected && expected != (from ?? 0))
-            throw new ConflictException(
-                $"The request expected alias '{move.Alias}' of model '{name}' to {(expected == 0 ? "be unset" : $"point to version {expected}")}, but the alias {(from is null ? "is unset" : $"points to version {from}")}. Check the model's current aliases and try again."
-            );
+        var model = state.ToSnapshot(name);
+        var gate = new ServingGate(model);
+        gate.Require(move);
         CheckLimit(state, move.Version is null ? null : move.Alias);
-        if (move.Alias == PromotionPolicy.ChampionAlias)
-            RequireApproved(state, move.Version);
 
+        var from = Find(state.Aliases, move.Alias);
         var next = Move(
             state,
             move.Alias,
@@ -41,6 +38,20 @@ internal sealed class ModelAliases(string name, ModelOptions options, TimeProvid
         ChangeNotes.Add(
             $"{DescribeMove(move.Alias, from, move.Version)}{(move.Reason.Length > 0 ? $": {move.Reason}" : "")}"
         );
+
+        if (gate.Suspends(move))
+            next = Suspend(
+                next,
+                next.History[0] with
+                {
+                    From = ModelSuccession.Holder(model, move.Alias),
+                }
+            );
+        else if (move.Resume && gate.FindSuspension(move.Alias) is not null)
+        {
+            next = Resume(next, move.Alias);
+            ChangeNotes.Add("automatic promotions resumed");
+        }
 
         // Pointing champion at the newest version declares callers compatible with it; any other move pins the alias.
         if (move.Alias == PromotionPolicy.ChampionAlias)
@@ -84,6 +95,10 @@ internal sealed class ModelAliases(string name, ModelOptions options, TimeProvid
         var from = Find(state.Aliases, alias);
         if (from == to)
             return state;
+
+        // A rollback is over once the alias is gone, or has the undone version or a newer one.
+        if (state.Suspensions?.Any(each => each.Alias == alias && to < each.From) == false)
+            state = Resume(state, alias);
 
         var aliases = new Dictionary<string, int>(state.Aliases);
         if (to is { } version)
@@ -129,17 +144,27 @@ internal sealed class ModelAliases(string name, ModelOptions options, TimeProvid
             );
     }
 
-    private void RequireApproved(ModelState state, int? version)
+    /// <summary>Suspends automatic promotions. After several rollbacks, the newest version that was undone counts.</summary>
+    public ModelState Suspend(ModelState state, AliasChange rollback)
     {
-        if (!state.Review.IsRequired)
-            return;
-        if (version is not { } number)
-            throw new ConflictException(
-                $"{name} requires approval, so the alias '{PromotionPolicy.ChampionAlias}' can't be removed. Without the alias, requests would go to the newest version, even if that version is not approved. Point the alias at another version instead."
-            );
-        if (!state.ToSnapshot(name).MayServe(number))
-            throw new ConflictException(
-                $"{name}@{number} is not approved: run 'oml model propose {name}@{number}', then have someone else run 'oml model approve {name}@{number}'."
-            );
+        var earlier = state.Suspensions?.FirstOrDefault(each => each.Alias == rollback.Alias);
+        var suspension = rollback with
+        {
+            From = earlier?.From > rollback.From ? earlier.From : rollback.From,
+            At = time.GetUtcNow(),
+        };
+        return state with
+        {
+            Suspensions = [suspension, .. Resume(state, rollback.Alias).Suspensions ?? []],
+        };
     }
+
+    private static ModelState Resume(ModelState state, string alias) =>
+        state with
+        {
+            Suspensions = state.Suspensions?.Where(each => each.Alias != alias).ToArray()
+                is [_, ..] others
+                ? others
+                : null,
+        };
 }

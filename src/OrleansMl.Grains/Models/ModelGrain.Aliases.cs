@@ -3,12 +3,13 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Models;
 
 // Alias moves, and the reviews that control the champion alias.
-internal sealed partial class ModelGrain
+internal sealed partial class ModelGrain : IPromotionSuspensions
 {
     public async Task<ModelSnapshot> MoveAliasAsync(
         AliasMove move,
@@ -27,10 +28,18 @@ internal sealed partial class ModelGrain
         return Snapshot();
     }
 
+    public async Task SuspendAsync(AliasChange rollback, CancellationToken cancellationToken)
+    {
+        var state = await GetExistingStateAsync();
+        if (ModelAliases.Find(state.Aliases, rollback.Alias) == rollback.To)
+            await CommitReviewAsync(Aliases.Suspend(state, rollback), rollback.Reason);
+    }
+
     public async Task<bool> ServeAsync(int version, CancellationToken cancellationToken)
     {
         var state = await GetExistingStateAsync();
         state.RequireVersion(Name, version);
+        new ServingGate(Snapshot()).RequireApproved(version);
         var classes = ClassSuccession.ServeEarlier(
             state.RowClasses,
             await ReadVersionAsync(version, cancellationToken)

@@ -129,6 +129,7 @@ internal sealed partial class ModelGrain
                         ? $"the {(version.RowClass is null ? "quantized" : "retrained")} version {version.Id.Version} is served only once it is promoted"
                     : pending.IsOutdated
                         ? $"version {version.Id.Version} continues an earlier version"
+                    : pending.Shared is null ? $"version {version.Id.Version} was not promoted"
                     : $"version {version.Id.Version} is incompatible with existing callers",
                 version.RegisteredBy
             );

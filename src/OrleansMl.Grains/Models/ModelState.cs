@@ -41,8 +41,8 @@ internal sealed record ModelState
     public bool IsPipeline { get; init; }
 
     /// <summary>
-    /// True if <c>champion</c> was set only to shield callers from an incompatible version. The alias then advances to each newer
-    /// compatible version, as requests did before it existed.
+    /// True if <c>champion</c> was set only to shield callers from an incompatible or rejected version. The alias then advances to each
+    /// newer version that is fit to serve, as requests did before it existed.
     /// </summary>
     [Id(9)]
     public bool ChampionFollows { get; init; }
@@ -81,6 +81,11 @@ internal sealed record ModelState
     [Id(90)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TrashedVersion>? Trashed { get; init; }
+
+    /// <inheritdoc cref="ModelSnapshot.Suspensions"/>
+    [Id(250)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AliasChange>? Suspensions { get; init; }
 
     public bool Exists() => LastVersion > 0 || Stored is { Count: > 0 };
 }

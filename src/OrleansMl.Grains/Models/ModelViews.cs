@@ -32,6 +32,7 @@ internal static class ModelViews
                 : null,
             Review = state.Review,
             Proposals = state.Proposals,
+            Suspensions = state.Suspensions,
             StoredVersions = state.Stored,
             DeletedVersions = state.Deleted,
         };

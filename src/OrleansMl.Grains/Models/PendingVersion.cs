@@ -14,7 +14,7 @@ internal sealed record PendingVersion
     [Id(1)]
     public required ModelVersionSnapshot Version { get; init; }
 
-    /// <summary>The version that receives the <c>champion</c> alias because the new one is incompatible with its callers.</summary>
+    /// <summary>The version that receives the <c>champion</c> alias because the new one must not take its requests.</summary>
     [Id(2)]
     public int? Held { get; init; }
 

@@ -29,25 +29,43 @@ internal sealed class RegistrationPlanner(
     {
         ModelChecks.CheckNext(name, state, registration);
 
-        var now = time.GetUtcNow();
         var id = new ModelVersionId(name, state.ToSnapshot(name).NextVersion());
+        var candidate = new ModelVersionSnapshot
+        {
+            Id = id,
+            Onnx = registration.Onnx,
+            Weights = registration.Weights,
+            Signature = registration.Signature,
+            Lineage = registration.Lineage,
+            RowClass = registration.RowClass,
+            Evaluations = registration.Evaluations,
+            CreatedAt = time.GetUtcNow(),
+            RegisteredBy = registration.RegisteredBy,
+            Pipeline = registration.Pipeline,
+            Golden = registration.Golden,
+            Judged = registration.Judged,
+            Warnings = registration.Warnings,
+            Unbatched = registration.Unbatched,
+        };
+        var takeover = new Takeover(state, registration, candidate, readVersion);
         var isHeld = registration.RowClass is not null && state.LastVersion > 0;
         var (decision, deferred) = await DecidePromotionAsync(
             id,
             registration,
             isHeld ? [] : rules,
+            takeover,
             cancellationToken
         );
         var succession = isHeld
             ? Hold(registration)
-            : await DecideSuccessionAsync(registration, decision, cancellationToken);
+            : await takeover.ReviewAsync(
+                await DecideSuccessionAsync(registration, decision, cancellationToken),
+                cancellationToken
+            );
         decision = succession.Promotion;
 
         string? proposal = null;
-        if (
-            state.Review.IsRequired
-            && decision is { Promoted: true, Alias: PromotionPolicy.ChampionAlias }
-        )
+        if (decision is { Promoted: true } && !takeover.Gate.MayServe(id.Version, decision.Alias))
         {
             proposal = decision.Reason;
             decision = decision with
@@ -58,24 +76,10 @@ internal sealed class RegistrationPlanner(
             };
         }
 
-        var version = new ModelVersionSnapshot
+        var version = candidate with
         {
-            Id = id,
-            Onnx = registration.Onnx,
-            Weights = registration.Weights,
-            Signature = registration.Signature,
-            Lineage = registration.Lineage,
-            RowClass = registration.RowClass,
-            Evaluations = registration.Evaluations,
             Promotion = decision,
-            CreatedAt = now,
-            RegisteredBy = registration.RegisteredBy,
-            Pipeline = registration.Pipeline,
-            Golden = registration.Golden,
-            Judged = registration.Judged,
             Notes = [.. registration.Notes, .. succession.Notes],
-            Warnings = registration.Warnings,
-            Unbatched = registration.Unbatched,
         };
         return new PendingVersion
         {
@@ -99,6 +103,7 @@ internal sealed class RegistrationPlanner(
         ModelVersionId id,
         ModelRegistration registration,
         IReadOnlyList<PromotionRule> rules,
+        Takeover takeover,
         CancellationToken cancellationToken
     )
     {
@@ -148,8 +153,15 @@ internal sealed class RegistrationPlanner(
                 },
             registration.Warnings
         );
-        if (decision is { Promoted: false } || deferred.Count == 0)
+        if (decision is { Promoted: false } || rules.Count == 0)
             return (decision, null);
+
+        var scores = await takeover.FindScoresAsync(alias, cancellationToken);
+        var needsSameRows = scores?.NeedsSameRows == true;
+        if (deferred.Count == 0 && !needsSameRows)
+            return (decision, null);
+        if (takeover.Gate.FindObjection(alias, scores) is { } objection)
+            return (Takeover.Reject(decision, alias, previous, objection), null);
 
         var task = projects.Qualify(
             projects.OwnerOf(name),
@@ -158,7 +170,10 @@ internal sealed class RegistrationPlanner(
         var needed = deferred.Exists(rule => rule.TestsReports)
             ? "report"
             : "comparison with the champion";
-        var waiting = string.Join(" and ", deferred.Select(rule => $"'{rule.Text}'"));
+        var waiting = string.Join(
+            " and ",
+            deferred.Select(rule => $"'{rule.Text}'").DefaultIfEmpty("'if: no_regression'")
+        );
         return (
             new PromotionDecision
             {
@@ -174,6 +189,7 @@ internal sealed class RegistrationPlanner(
                 Version = id,
                 Alias = alias,
                 Rules = [.. registration.PromotionRules],
+                Compares = needsSameRows,
                 RegisteredAt = time.GetUtcNow(),
                 Initiators = Initiators.Current,
             }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Grains.Training;
 
@@ -75,6 +76,7 @@ internal static class RunViews
             Warnings = result.Warnings,
             PromotionRules = spec.PromotionRules,
             PromotionAlias = spec.PromotionAlias,
+            SkipsComparison = PromotionConfig.SkipsComparison(spec.Config),
             RowClass = spec.RowClass,
             RegisteredBy = owner,
         };

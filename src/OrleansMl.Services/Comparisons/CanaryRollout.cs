@@ -20,13 +20,14 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
         WorkContext<PromoteDocument, PromotedVersion> work,
         PromotedVersion found,
         CanaryKeys keys,
+        bool isAutomatic,
         CancellationToken stop
     )
     {
         var serving = grains.GetGrain<IModelServingGrain>(found.Model.Name);
         var now = await GrainRetry.CallAsync(() => serving.GetAsync(stop), time, stop);
         if (RemovedRouting.Describe(now.Policy.Traffic, work.Checkpoint) is not { } removed)
-            return await RollOutAsync(work, found, keys, stop);
+            return await RollOutAsync(work, found, keys, isAutomatic, stop);
 
         // A later attempt no longer finds the setting in the policy.
         await work.ReportAsync(
@@ -35,13 +36,17 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             "canary steps",
             RemovedRouting.AddTo(found, removed)
         );
-        return RemovedRouting.AddTo(await RollOutAsync(work, found, keys, stop), removed);
+        return RemovedRouting.AddTo(
+            await RollOutAsync(work, found, keys, isAutomatic, stop),
+            removed
+        );
     }
 
     private async Task<PromotedVersion> RollOutAsync(
         WorkContext<PromoteDocument, PromotedVersion> work,
         PromotedVersion found,
         CanaryKeys keys,
+        bool isAutomatic,
         CancellationToken stop
     )
     {
@@ -58,7 +63,11 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
                 if (canary.Phase is CanaryPhase.Promoted)
                     return Promotions.AddToReason(found, $"As a canary, {canary.Reason}");
                 if (canary.Phase is CanaryPhase.RolledBack)
+                {
+                    if (isAutomatic)
+                        await SuspendIfManualAsync(found, traffic, stop);
                     return await EndedAsync(found, canary.Reason, stop);
+                }
 
                 var waiting = await WaitOrEndIdleAsync(traffic, keys, work.Id, stop);
                 await work.ReportAsync(
@@ -109,6 +118,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
         {
             CommandId = $"{work}-idle",
             Action = CanaryAction.Promote,
+            ExpectedExperiment = traffic.Experiment,
             Reason =
                 $"it was not tested: the model received no requests for {DurationText.Format(timeout)}, so the remaining steps were skipped (set canary.max_wait to wait longer)",
             By = $"work/{work}",
@@ -125,6 +135,28 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
             return error.Message;
         }
     }
+
+    // A running canary's rollback moves no alias, but the flow's next run must not bring the next version at once either.
+    private Task SuspendIfManualAsync(
+        PromotedVersion found,
+        TrafficSnapshot traffic,
+        CancellationToken stop
+    ) =>
+        traffic is { Canary: { } canary, Decisions: [{ By: not CanaryRules.Actor } decision, ..] }
+            ? grains
+                .GetGrain<IPromotionSuspensions>(traffic.Model)
+                .SuspendAsync(
+                    new()
+                    {
+                        Alias = found.Alias,
+                        From = canary.Candidate,
+                        To = canary.Stable,
+                        Reason = $"canary rolled back: {canary.Reason}",
+                        By = decision.By,
+                    },
+                    stop
+                )
+            : Task.CompletedTask;
 
     private async Task<PromotedVersion> EndedAsync(
         PromotedVersion found,
@@ -182,6 +214,7 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
         {
             CommandId = $"{work}-cancel",
             Action = CanaryAction.RollBack,
+            Expected = id.Version,
             Reason = "its promotion was cancelled",
             By = $"work/{work}",
         };

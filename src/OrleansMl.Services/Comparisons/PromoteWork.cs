@@ -105,9 +105,17 @@ public sealed class PromoteWork(
     {
         var request = work.Document;
         var model = grains.GetGrain<IModelGrain>(found.Model.Name);
-        var there = await model.ResolveAsync(request.Alias, stop);
+        var snapshot = await GetModelAsync(found.Model.Name, stop);
+        int? there = snapshot.Aliases.TryGetValue(request.Alias, out var holder) ? holder : null;
         if (there == found.Model.Version)
             return found;
+
+        var gate = new ServingGate(snapshot);
+        var submitter = await GetSubmitterAsync(work.Id, stop);
+        var isAutomatic = IsAutomatic(request, submitter);
+        gate.RequireSeen(request.Alias, request.Expected);
+        if (isAutomatic && gate.FindSuspension(request.Alias) is { } suspension)
+            return found with { IsPromoted = false, Reason = suspension };
         if (request.ForwardOnly && there > found.Model.Version)
             return found with
             {
@@ -116,11 +124,12 @@ public sealed class PromoteWork(
             };
         if (request.ForwardOnly && await LaterMoves.FindAsync(model, found, stop) is { } later)
             return found with { IsPromoted = false, Reason = later };
-        if (
-            request.Alias == PromotionPolicy.ChampionAlias
-            && await AwaitsAsync(found, work.Id, stop) is { } why
-        )
-            return found with { IsPromoted = false, Reason = why };
+        if (!gate.MayServe(found.Model.Version, request.Alias))
+            return found with
+            {
+                IsPromoted = false,
+                Reason = await AwaitApprovalAsync(snapshot, found, work.Id, stop),
+            };
         // The comparison was against the alias's holder at that time, if any. Do not override a later move.
         if (
             request.Against is null
@@ -139,9 +148,13 @@ public sealed class PromoteWork(
                 $"Another training took the alias '{request.Alias}' while {found.Model} was being compared. Run the promotion again."
             );
         if (request.Canary is { } canary && there is not null)
-            return await rollout.RunAsync(work, found, canary, stop);
+            return await rollout.RunAsync(work, found, canary, isAutomatic, stop);
 
-        var submitter = await GetSubmitterAsync(work.Id, stop);
+        // Online learning can overtake an application's version in number, but that version's first promotion is no rollback.
+        var isRetraining =
+            !isAutomatic
+            && snapshot.StageOf(found.Model.Version) is not VersionStage.Retired
+            && await model.GetVersionAsync(found.Model.Version, stop) is { RowClass: not null };
         var entry = await audit.RecordRequestedAsync(
             "promotion",
             "model.alias.move",
@@ -159,6 +172,8 @@ public sealed class PromoteWork(
                     Alias = request.Alias,
                     Version = found.Model.Version,
                     Expected = there ?? 0,
+                    IsAutomatic = isAutomatic,
+                    Resume = isRetraining,
                     Reason = Short($"submitted by {submitter}: {found.Reason}"),
                     By = $"work/{work.Id}",
                 },
@@ -184,10 +199,8 @@ public sealed class PromoteWork(
     {
         var things = work.MadeOf;
         var id = ModelVersionId.Parse(things[0]["model/".Length..], CultureInfo.InvariantCulture);
-        if (
-            await grains.GetGrain<IModelGrain>(id.Name).ResolveAsync(request.Alias, stop)
-            == id.Version
-        )
+        var model = await GetModelAsync(id.Name, stop);
+        if (model.Aliases.GetValueOrDefault(request.Alias) == id.Version)
             return new PromotedVersion
             {
                 Model = id,
@@ -195,6 +208,21 @@ public sealed class PromoteWork(
                 IsPromoted = true,
                 HadAlias = true,
                 Reason = "the version already has the alias",
+            };
+
+        // The hand-over asks again. Asking now saves the comparison.
+        var gate = new ServingGate(model);
+        gate.RequireSeen(request.Alias, request.Expected);
+        if (
+            gate.FindSuspension(request.Alias) is { } suspension
+            && IsAutomatic(request, await GetSubmitterAsync(work.Id, stop))
+        )
+            return new PromotedVersion
+            {
+                Model = id,
+                Alias = request.Alias,
+                IsPromoted = false,
+                Reason = suspension,
             };
 
         DatasetVersionId? dataset = request.Dataset is null
@@ -390,20 +418,15 @@ public sealed class PromoteWork(
         return decision with { Reason = string.Join(". ", problems.Prepend(decision.Reason)) };
     }
 
-    /// <summary>Proposes the version if manual approval is required, and returns the proposal's status. Returns null if promotion may proceed.</summary>
-    private async Task<string?> AwaitsAsync(
+    /// <summary>Proposes a version that lacks approval, and returns the proposal's status.</summary>
+    private async Task<string> AwaitApprovalAsync(
+        ModelSnapshot model,
         PromotedVersion found,
         string id,
         CancellationToken stop
     )
     {
-        var name = found.Model.Name;
         var version = found.Model.Version;
-        var grain = grains.GetGrain<IModelGrain>(name);
-        var model = (await grain.GetAsync(stop))!;
-        if (model.MayServe(version))
-            return null;
-
         var checks = $"Automatic checks: {found.Reason}";
         var proposal = model.Proposals.FirstOrDefault(each => each.Version == version);
         if (proposal is { IsApproved: false })
@@ -439,6 +462,15 @@ public sealed class PromoteWork(
         // An Orleans client without a token need not give a name.
         return task?.Spec.SubmittedBy is { Length: > 0 } submitter ? submitter : "unknown";
     }
+
+    private async Task<ModelSnapshot> GetModelAsync(string name, CancellationToken stop) =>
+        await grains.GetGrain<IModelGrain>(name).GetAsync(stop)
+        ?? throw new NotFoundException($"Model '{name}' was not found.");
+
+    private static bool IsAutomatic(PromoteDocument request, string submitter) =>
+        request.Automatic
+        || request.ForwardOnly
+        || submitter.StartsWith("flow/", StringComparison.Ordinal);
 
     private static string Short(string reason) =>
         reason.Length > MaxReason ? reason[..MaxReason] : reason;

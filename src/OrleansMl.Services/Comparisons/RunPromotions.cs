@@ -3,8 +3,11 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Serving.Routing;
 using static OrleansMl.Contracts.Models.RunPromotionStates;
@@ -20,7 +23,8 @@ internal sealed class RunPromotions(
     IModelSource source,
     RoutePush push,
     IProjects projects,
-    TimeProvider time
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
 )
 {
     private const int MaxAliasConflicts = 10;
@@ -174,6 +178,9 @@ internal sealed class RunPromotions(
         if (!always && held.State is Rejected)
             return new() { State = Rejected, Reason = held.Reason };
 
+        if (!always && new ServingGate(model).FindSuspension(held.Alias) is { } suspension)
+            return new() { State = Pending, Reason = suspension };
+
         var canary = (await source.GetTrafficAsync(model.Name, cancellationToken))?.Canary;
         if (canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) })
             return new()
@@ -207,8 +214,9 @@ internal sealed class RunPromotions(
         var classes = model.RowClasses ?? new();
         var number = classes.FindEarlier(version.RowClass!)?.Version
             ?? ModelRoutes.NumberOf(model, "");
+        var isCompared = !always && !PromotionConfig.SkipsComparison(run.Spec.Config);
         var served =
-            always || number == version.Id.Version || !model.IsServable(number)
+            !isCompared || number == version.Id.Version || !model.IsServable(number)
                 ? null
                 : await grains
                     .GetGrain<IModelGrain>(model.Name)
@@ -225,13 +233,22 @@ internal sealed class RunPromotions(
             && run.Spec.PromotionRules.Count == 0
             && classes.FindEarlier(version.RowClass!) is not null;
         if (served is not null && !checkOnly && !keepsChampion)
-            return await PromoteAsync(run, tasks, $"{key} compared", served.Id, cancellationToken);
+            return await PromoteAsync(
+                run,
+                tasks,
+                $"{key} compared",
+                served.Id,
+                always,
+                cancellationToken
+            );
 
         var check = served is null
             ? new RunPromotion
             {
                 State = Passed,
-                Reason = always ? "its promotion was unconditional" : "no other version is served",
+                Reason = isCompared
+                    ? "no other version is served"
+                    : "its promotion was unconditional",
             }
             : await CheckAsync(tasks, key, version, served, cancellationToken);
         if (checkOnly || check.State is not Passed)
@@ -239,7 +256,14 @@ internal sealed class RunPromotions(
         if (keepsChampion)
             return await ServeEarlierClassAsync(model, version.Id, check, cancellationToken);
 
-        var promotion = await PromoteAsync(run, tasks, check.Reason, null, cancellationToken);
+        var promotion = await PromoteAsync(
+            run,
+            tasks,
+            check.Reason,
+            null,
+            always,
+            cancellationToken
+        );
         return promotion.State is Promoted
             ? check with
             {
@@ -321,14 +345,20 @@ internal sealed class RunPromotions(
         RunTasks tasks,
         string key,
         ModelVersionId? against,
+        bool always,
         CancellationToken cancellationToken
     )
     {
         var id = run.Version!.Value;
         var rules = run.Spec.PromotionRules;
+
+        // A silo of the previous release would reject the key.
+        var isMarked =
+            !always && (upgrade is null || !await upgrade.IsOpenAsync(cancellationToken));
         var document = new
         {
             model = id,
+            automatic = isMarked ? true : (bool?)null,
             against,
             alias = run.Spec.PromotionAlias,
             @if = against is null ? "any" : PromotionComparisons.NoRegression,
@@ -350,10 +380,15 @@ internal sealed class RunPromotions(
         if (result.IsPromoted)
             return Describe(result, Promoted);
 
-        return FindReview(await source.FindAsync(id.Name, cancellationToken), id)
+        var model = await source.FindAsync(id.Name, cancellationToken);
+        var isSuspended =
+            !always
+            && model is not null
+            && new ServingGate(model).FindSuspension(run.Spec.PromotionAlias) is not null;
+        return FindReview(model, id)
             ?? new()
             {
-                State = result.IsLasting || rules.Count > 0 ? Rejected : Pending,
+                State = result.IsLasting || (rules.Count > 0 && !isSuspended) ? Rejected : Pending,
                 Reason = result.Reason,
             };
     }

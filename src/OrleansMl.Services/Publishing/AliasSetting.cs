@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Services.Publishing;
 
@@ -28,10 +29,11 @@ public sealed record AliasSetting
     public static DateTimeOffset? FindLastMove(ModelSnapshot model, string alias) =>
         model.History.FirstOrDefault(move => move.Alias == alias)?.At;
 
-    /// <summary>Returns the canary's version, or null if there is no rollout or it has ended.</summary>
+    /// <summary>Returns the canary's version, or null if there is no rollout it has ended, or it lacks approval.</summary>
     public int? FindCanary(ModelSnapshot model, string alias) =>
         Canary is { } canary
         && model.IsServable(canary)
+        && new ServingGate(model).MayServe(canary, alias)
         && model.Aliases.GetValueOrDefault(alias) == Stable
         && FindLastMove(model, alias) == MovedAt
             ? canary

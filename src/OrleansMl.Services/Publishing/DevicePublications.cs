@@ -140,7 +140,7 @@ public sealed class DevicePublications(IGrainFactory grains, IDevicePackages? pa
             throw new ConflictException(
                 $"canary: version {canary} already has the alias '{alias}'. Choose another version."
             );
-        if (alias == PromotionPolicy.ChampionAlias && !model.MayServe(canary))
+        if (!new ServingGate(model).MayServe(canary, alias))
             throw new ConflictException(
                 $"canary: '{model.Name}' requires approval, which version {canary} does not have. Propose it, and approve it with --keep-alias."
             );

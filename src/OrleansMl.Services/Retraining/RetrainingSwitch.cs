@@ -7,8 +7,10 @@ using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Retraining;
@@ -109,7 +111,10 @@ internal sealed class RetrainingSwitch(
         if (RetrainingFlow.LearnsEvents(flow))
         {
             if (request.Accept)
+            {
                 await AcceptRollbackAsync(model, command, cancellationToken);
+                await ResumePromotionsAsync(model, command, cancellationToken);
+            }
 
             return await FireAsync(model, command, cancellationToken);
         }
@@ -122,7 +127,10 @@ internal sealed class RetrainingSwitch(
             );
 
         if (request.Accept)
+        {
             await store.ChangeStateAsync(model, Accept, cancellationToken);
+            await ResumePromotionsAsync(model, command, cancellationToken);
+        }
         return await FireAsync(model, command, cancellationToken);
 
         RetrainingState Accept(RetrainingState state) =>
@@ -193,6 +201,34 @@ internal sealed class RetrainingSwitch(
                     AcceptedBy = command,
                     Progress = new(),
                 },
+            cancellationToken
+        );
+    }
+
+    // Whoever accepts the rows of a version that was rolled back wants them to be served.
+    private async Task ResumePromotionsAsync(
+        string model,
+        string command,
+        CancellationToken cancellationToken
+    )
+    {
+        var grain = grains.GetGrain<IModelGrain>(model);
+        if (
+            await grain.GetAsync(cancellationToken) is not { } snapshot
+            || new ServingGate(snapshot).FindSuspension(Cycles.Champion) is null
+        )
+            return;
+
+        var champion = snapshot.Aliases[Cycles.Champion];
+        await grain.MoveAliasAsync(
+            new()
+            {
+                CommandId = $"accept/{Derivations.HashOf(command)[..32]}",
+                Alias = Cycles.Champion,
+                Version = champion,
+                Expected = champion,
+                Resume = true,
+            },
             cancellationToken
         );
     }

@@ -181,6 +181,7 @@ internal sealed class ReviewStep(
                     Alias = Cycles.Champion,
                     Version = to,
                     Expected = from,
+                    IsAutomatic = true,
                     Reason = $"rolled back: {finding}",
                     By = call.By,
                 },

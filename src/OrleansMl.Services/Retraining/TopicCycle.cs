@@ -47,6 +47,8 @@ internal sealed record TopicCycle(
             ? Invariant(
                 $"Updates are suspended, because version {version} was rolled back, and an update would learn its events again. To resume them, run 'oml model retrain {Snapshot.Name} --accept', or promote a training of your own."
             )
+        : new ServingGate(Snapshot).FindSuspension(Cycles.Champion) is { } suspension
+            ? $"New events wait, because {suspension}."
         : Traffic.Canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) }
             ? "New events wait for the end of the canary release."
         : null;

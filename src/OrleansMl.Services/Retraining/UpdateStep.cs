@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Training;
@@ -131,6 +132,9 @@ internal sealed class UpdateStep(
         CancellationToken stop
     )
     {
+        if (new ServingGate(cycle.Snapshot).FindSuspension(Cycles.Champion) is { } suspension)
+            return $"New rows wait, because {suspension}.";
+
         var learned = Math.Max(cycle.LearnedThrough, cycle.State.Progress.Dataset);
         var needsRepair =
             flaw is not null && rows.Id.Version > learned && OutcomeColumns.CountOutcomes(rows) > 0;

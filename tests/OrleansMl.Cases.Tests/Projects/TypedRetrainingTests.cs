@@ -105,6 +105,11 @@ public sealed class TypedRetrainingTests(ProjectsSilo silo)
         );
         task = await _admin.Work.WatchAsync(task.Id, Cancel).LastAsync(Cancel);
         Assert.Contains("from version 2 to 1", task.Rejection);
+
+        var suspended = await TrainAsync(_http, Rows(100));
+        AssertResult(suspended, Pending, trained: 5, served: 1);
+        Assert.Contains("--resume", suspended.Reason);
+        AssertResult(await TrainAsync(_http, Rows(100), always), Promoted, trained: 5, served: 5);
     }
 
     [Fact]

@@ -104,6 +104,49 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
     }
 
     [Fact]
+    public async Task A_form_does_not_act_on_a_canary_or_a_champion_that_it_did_not_show()
+    {
+        const string model = "shop.contested";
+        var models = Site.Own.Client.Models;
+        var onnx = await Site.Own.WriteAsync("contested.onnx", "");
+        await models.DownloadAsync("shop.model", "1", ModelFile.Onnx, onnx, Token);
+        for (var version = 1; version <= 3; version++)
+            await models.ImportAsync(model, onnx, cancellationToken: Token);
+        await models.MoveAliasAsync(model, "champion", 1, cancellationToken: Token);
+        await models.ProposeAsync(model, "3", cancellationToken: Token);
+        await StartCanaryAsync("3");
+        var end = await Site.Viewer.OpenAsync($"models/{model}/end-canary");
+        var start = await Site.Viewer.OpenAsync($"models/{model}/canary");
+        var promote = await Site.Viewer.OpenAsync($"models/{model}/promote");
+        var page = await Site.Viewer.OpenAsync($"models/{model}");
+
+        await StartCanaryAsync("2");
+
+        var conflict = HttpStatusCode.Conflict;
+        var changed = await SubmitAsync(end, "run", new() { ["decision"] = "promote" }, conflict);
+        await SubmitAsync(start, "run", new() { ["version"] = "3" }, conflict);
+        Assert.Equal(1, (await models.GetAsync(model, Token)).Aliases["champion"]);
+        Assert.Contains("suspended since the rollback from version 3 to 1", page.Words());
+
+        await SubmitAsync(changed, "run", new() { ["decision"] = "promote" });
+        await SubmitAsync(promote, "run", new() { ["version"] = "3" }, conflict);
+        await Site.Viewer.SubmitAsync(
+            page,
+            "/review",
+            new() { ["decision"] = "approve" },
+            conflict
+        );
+        Assert.Equal(2, (await models.GetAsync(model, Token)).Aliases["champion"]);
+
+        Task StartCanaryAsync(string version) =>
+            models.SetServingAsync(
+                model,
+                new() { Traffic = new() { Canary = new() { Version = version } } },
+                cancellationToken: Token
+            );
+    }
+
+    [Fact]
     public async Task A_retention_policy_is_set_only_with_the_values_whose_effect_was_shown()
     {
         var file = await Site.Own.WriteAsync("aging.csv", "x\n1\n2\n");

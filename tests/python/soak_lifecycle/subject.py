@@ -86,7 +86,7 @@ class Subject(ABC):
         return int(self.api.finish(f"runs/{run['id']}")["version"].split("@")[1])
 
     def move_champion(self, version: int) -> None:
-        self.api.put(f"{self.path}/aliases/champion", {"version": version})
+        self.api.put(f"{self.path}/aliases/champion", {"version": version, "resume": True})
 
     def promote_if_better(self, version: int, **options: str) -> None:
         task = self.api.post(f"work/promote?workId={new_id()}", {"model": f"{self.name}@{version}", **options})

@@ -34,7 +34,12 @@ internal static class CanaryForms
         {
             Description =
                 "The version gets more of the traffic at each step, and the alias after the last one. It is rolled back if it fails or is slow.",
-            Fields = [ModelActionPages.VersionField(model, model.LatestVersion), .. Settings],
+            Fields =
+            [
+                ModelActionPages.VersionField(model, model.LatestVersion),
+                .. Settings,
+                FormField.Seen("revision", policy.Revision),
+            ],
             Plan = input => Task.FromResult(PlanStart(context, input, model, policy)),
         };
     }
@@ -63,6 +68,9 @@ internal static class CanaryForms
                     ],
                 },
                 new("reason", "Reason") { Hint = "Recorded with the decision." },
+                FormField.Seen("candidate", canary.Candidate),
+                FormField.Seen("experiment", traffic.Experiment),
+                FormField.Seen("canaryStep", canary.Step),
             ],
             Plan = input => Task.FromResult(PlanEnd(context, input, model.Name)),
         };
@@ -104,13 +112,10 @@ internal static class CanaryForms
 
         async Task SaveAsync()
         {
-            var revision = isRepeated
-                ? await cleared.SaveAsync(context, $"{input.Id}-clear-{policy.Revision}")
-                : policy.Revision;
-            await (started with { Revision = revision }).SaveAsync(
-                context,
-                $"{input.Id}-{revision}"
-            );
+            long revision = input.Seen("revision");
+            if (isRepeated && revision == policy.Revision)
+                revision = await cleared.SaveAsync(context, $"{input.Id}-clear");
+            await (started with { Revision = revision }).SaveAsync(context, input.Id);
             input.Redirect($"models/{model.Name}");
         }
     }
@@ -156,14 +161,20 @@ internal static class CanaryForms
 
     private static ActionPlan PlanEnd(HttpContext context, ActionInput input, string model)
     {
+        var action = input.Choice<CanaryAction>("decision");
         var request = new CanaryActionRequest
         {
-            Action = input.Choice<CanaryAction>("decision"),
+            Action = action,
+            Expected = input.Seen("candidate"),
+            ExpectedExperiment = input.Seen("experiment"),
+            // Only an advance means something else at another step, and a rollback must not fail because a step ended.
+            ExpectedStep = action is CanaryAction.Advance ? input.Seen("canaryStep") : null,
             Reason = input.Text("reason"),
             CommandId = input.Id,
         };
         var command = new ShellCommand("oml model traffic")
             .Add(input["decision"], model)
+            .Option("--expected", request.Expected)
             .Option("--reason", request.Reason);
         return new(command, async () =>
         {

@@ -6,6 +6,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Effects;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -18,6 +19,8 @@ namespace OrleansMl.Console.Models.Actions;
 /// <summary>Promotes and quantizes a version. Each field is a key of the task's document, and an option of the command.</summary>
 internal static class ModelTaskForms
 {
+    private const string SeenAliases = "aliases";
+
     private static readonly FormField Dataset = new("dataset", "Dataset to score on")
     {
         Placeholder = "the training dataset",
@@ -54,6 +57,7 @@ internal static class ModelTaskForms
                     Split,
                     Rules("Further conditions", "accuracy >= 0.9"),
                     CallerConfirmation.Field,
+                    FormField.Seen(SeenAliases, JsonSerializer.Serialize(model.Aliases)),
                 ],
                 Plan = input => PlanPromotionAsync(context, input, model),
             }
@@ -82,9 +86,14 @@ internal static class ModelTaskForms
         ModelSnapshot model
     )
     {
-        var plan = Plan(context, input, model, PromoteWork.Kind);
         var alias = input.Text("alias") ?? "champion";
+        var seen = JsonSerializer.Deserialize<Dictionary<string, int>>(input[SeenAliases]);
+        var expected = seen?.GetValueOrDefault(alias) ?? 0;
+        var plan = Plan(context, input, model, PromoteWork.Kind, expected);
         var version = ModelActionPages.ReadVersion(input, model).Version;
+        if (model.Aliases.GetValueOrDefault(alias) != version)
+            new ServingGate(model).RequireSeen(alias, expected);
+
         var warning = await context
             .RequestServices.GetRequiredService<ModelReader>()
             .FindCallerWarningAsync(model, alias, version, context.RequestAborted);
@@ -124,7 +133,8 @@ internal static class ModelTaskForms
         HttpContext context,
         ActionInput input,
         ModelSnapshot model,
-        string kind
+        string kind,
+        int? expected = null
     )
     {
         var version = $"{ModelActionPages.ReadVersion(input, model)}";
@@ -132,7 +142,7 @@ internal static class ModelTaskForms
         var keys = new Dictionary<string, object>(StringComparer.Ordinal) { ["model"] = version };
         foreach (
             var field in input.Form.Fields.Where(each =>
-                each.Name != "version" && each != CallerConfirmation.Field
+                each.Name is not ("version" or SeenAliases) && each != CallerConfirmation.Field
             )
         )
         {
@@ -143,6 +153,9 @@ internal static class ModelTaskForms
             keys[field.Name] = isList ? input.Items(field.Name) : text;
             command.Repeat($"--{field.Name}", isList ? input.Items(field.Name) : [text]);
         }
+
+        if (expected is { } holder)
+            keys["expected"] = holder;
 
         var document = JsonSerializer.Serialize(keys, PolicyJson.Readable);
         var kinds = context.RequestServices.GetRequiredService<WorkKinds>();

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>An HTTP request to perform an action on a canary.</summary>
@@ -11,4 +13,16 @@ public sealed record CanaryActionRequest
 
     /// <summary>An idempotency key chosen by the caller. Repeating a request with the same key has no further effect.</summary>
     public string? CommandId { get; init; }
+
+    /// <inheritdoc cref="CanaryCommand.Expected"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Expected { get; init; }
+
+    /// <inheritdoc cref="CanaryCommand.ExpectedExperiment"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ExpectedExperiment { get; init; }
+
+    /// <inheritdoc cref="CanaryCommand.ExpectedStep"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ExpectedStep { get; init; }
 }

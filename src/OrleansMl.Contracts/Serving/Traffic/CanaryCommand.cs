@@ -20,4 +20,16 @@ public sealed record CanaryCommand
     /// <summary>The caller who issued the command.</summary>
     [Id(3)]
     public string By { get; init; } = "";
+
+    /// <summary>An optional guard against concurrent changes: the action succeeds only if the canary rolls out this version.</summary>
+    [Id(4)]
+    public int? Expected { get; init; }
+
+    /// <summary>An optional guard: the <see cref="TrafficSnapshot.Experiment"/> that the caller saw. It changes with the traffic policy.</summary>
+    [Id(5)]
+    public long? ExpectedExperiment { get; init; }
+
+    /// <summary>An optional guard: the <see cref="CanaryStatus.Step"/> that the caller saw.</summary>
+    [Id(6)]
+    public int? ExpectedStep { get; init; }
 }

@@ -83,7 +83,7 @@ public interface IModelTrafficGrain : IGrainWithStringKey
     );
 
     /// <summary>Advances, promotes or rolls back the canary manually, and stores the change durably before returning.</summary>
-    /// <exception cref="ConflictException">There is no canary, or it has ended.</exception>
+    /// <exception cref="ConflictException">There is no canary, it has ended, or it is not the one that the command expects.</exception>
     [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.canary")]
     [Alias("Command")]
     Task<TrafficSnapshot> CommandAsync(CanaryCommand command, CancellationToken cancellationToken);

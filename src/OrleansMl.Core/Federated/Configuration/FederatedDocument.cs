@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Measurements;
@@ -239,7 +240,12 @@ public sealed record FederatedDocument : IUsesResources
                 : null,
             Stop = content.Stop ?? new() { Rounds = 0 },
             Promotion = content.Promotion is { } promotion
-                ? new PromotionSpec { Alias = promotion.Alias, When = promotion.When }
+                ? new PromotionSpec
+                {
+                    Alias = promotion.Alias,
+                    When = promotion.When,
+                    SkipsComparison = promotion.If is PromotionRequirement.Any,
+                }
                 : null,
             Durability = content.Durability,
             Seed = content.Seed,

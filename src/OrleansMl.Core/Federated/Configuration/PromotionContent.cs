@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Federated.Configuration;
@@ -14,4 +15,10 @@ internal sealed record PromotionContent
     [Count(0, 32)]
     [Text("a condition such as 'accuracy >= 0.85'", 1_000)]
     public required IReadOnlyList<string> When { get; init; }
+
+    [Key(
+        "The comparison that the version must pass besides the rules. With 'no_regression', it must not be clearly worse than the version that it replaces. With 'any', the rules decide alone."
+    )]
+    [Words("no_regression", "any")]
+    public PromotionRequirement If { get; init; } = PromotionRequirement.NoRegression;
 }

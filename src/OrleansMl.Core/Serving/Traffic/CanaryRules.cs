@@ -12,6 +12,9 @@ public static class CanaryRules
     // removed quickly.
     private const double EarlySignificanceLevel = 0.0005;
 
+    /// <summary>The author of the decisions that these rules make.</summary>
+    public const string Actor = "canary";
+
     // A silo that has just started is this much slower with any version.
     private const double MinLatencyGapSeconds = 0.00025;
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
@@ -22,4 +23,16 @@ public sealed record PromotionConfig
         1_000
     )]
     public required IReadOnlyList<string> When { get; init; }
+
+    /// <summary>The required comparison.</summary>
+    [Key(
+        "The comparison that the version must pass besides the rules. With 'no_regression', it must not be clearly worse than the version that it replaces. With 'any', the rules decide alone."
+    )]
+    [Words("no_regression", "any")]
+    public PromotionRequirement If { get; init; } = PromotionRequirement.NoRegression;
+
+    /// <summary>Checks whether a training configuration has turned the comparison off.</summary>
+    public static bool SkipsComparison(string yaml) =>
+        TrainingConfigParser.TryParse(yaml, out var config, out _)
+        && config.Promotion?.If is PromotionRequirement.Any;
 }

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Registry;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Security;
@@ -137,10 +138,8 @@ internal static class ModelVersionEndpoints
         var reader = new RegistryReader(call);
         var (model, version) = await reader.RequestedVersionAsync();
         // Services outside the cluster load models by this stage.
-        if (stage == ModelStages.Production && !model.State.MayServe(version.Version))
-            throw new ConflictException(
-                $"{model.Id}@{version.Version} is not approved: run 'oml model propose {model.Id}@{version.Version}', then have someone else run 'oml model approve {model.Id}@{version.Version}'."
-            );
+        if (stage == ModelStages.Production)
+            new ServingGate(model.State).RequireApproved(version.Version);
 
         var others = archivesOthers
             ? (await reader.ListVersionsAsync(model)).FindAll(each =>

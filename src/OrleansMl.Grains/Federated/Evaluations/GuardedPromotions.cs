@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training.Online;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Grains.Federated.Evaluations;
 
@@ -13,11 +14,22 @@ internal static class GuardedPromotions
         CombinedRound result
     )
     {
+        registration = registration with
+        {
+            SkipsComparison = spec.Promotion?.SkipsComparison == true,
+        };
         if (spec.Promotion is null || result.Comparison is not { } comparison)
             return registration;
 
+        var replaced = comparison.Served.Aliased;
+        if (replaced == 0 && spec.Promotion.Alias == PromotionPolicy.ChampionAlias)
+            replaced = comparison.Served.Latest;
+        var isRescored =
+            comparison.Version is { } version
+            && (version.Name, version.Version) == (spec.Model.RegisterAs, replaced);
         return registration with
         {
+            ReplacedEvaluation = isRescored ? result.Compared : null,
             Guard = new RegistrationGuard { Expected = comparison.Served, KeepsVersion = true },
             ChampionEvaluations =
                 comparison.IsChampion && result.Compared is { } scores ? [scores] : null,

@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
@@ -118,7 +119,7 @@ internal sealed partial class ModelServingGrain(
             );
 
         var deviceWarnings = CheckDevice(model, change.Policy.Device);
-        await RequireSameInputsAsync(model, current.Policy, change.Policy, cancellationToken);
+        await RequireFitToShareAsync(model, current.Policy, change.Policy, cancellationToken);
         await RequireSequencesAsync(model, current.Policy, change.Policy, cancellationToken);
         var withdraws = !IsUnchanged(current.Policy.Withdrawn, change.Policy.Withdrawn);
         if (withdraws && change.Policy.Withdrawn is not null)
@@ -202,7 +203,7 @@ internal sealed partial class ModelServingGrain(
 
     // Requests routed to a version with different inputs are rejected as caller errors, which count against no
     // version, so a canary would never end. Shadows may differ: their rejections are counted and invisible to callers.
-    private async Task RequireSameInputsAsync(
+    private async Task RequireFitToShareAsync(
         ModelSnapshot model,
         ServingPolicy current,
         ServingPolicy next,
@@ -215,6 +216,7 @@ internal sealed partial class ModelServingGrain(
         List<ModelVersionSnapshot> versions = [];
         foreach (var number in TrafficPolicyChecks.Sharing(traffic, model))
         {
+            new ServingGate(model).RequireApproved(number);
             var version = await GrainFactory
                 .GetGrain<IModelGrain>(Model)
                 .GetVersionAsync(number, cancellationToken);

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Grains.Operations;
@@ -15,7 +16,7 @@ namespace OrleansMl.Grains.Serving.Traffic;
 /// </summary>
 internal sealed partial class ModelTrafficGrain
 {
-    private const string CanaryActor = "canary";
+    private const string CanaryActor = CanaryRules.Actor;
 
     private string? _uncertainty;
 
@@ -32,8 +33,14 @@ internal sealed partial class ModelTrafficGrain
         if (state.Commands.Contains(command.CommandId))
             return Analysis.Snapshot();
 
+        var move = CanaryTransitions.ToMove(Model, state, command);
+        new ServingGate(await FindModelAsync(cancellationToken)).Require(
+            command,
+            state.Canary!,
+            state.Experiment
+        );
         await ApplyAsync(
-            CanaryTransitions.ToMove(Model, state, command),
+            move,
             command.Reason.Length == 0 ? "requested manually" : command.Reason,
             ChangeNotes.CallerOr(command.By),
             command.CommandId,
@@ -56,6 +63,14 @@ internal sealed partial class ModelTrafficGrain
                 return;
 
             var model = await FindModelAsync(cancellationToken);
+
+            // The model may have begun to require approval after the canary started.
+            if (new ServingGate(model).FindMissingApproval(status) is { } missing)
+            {
+                await ApplyAsync(CanaryMove.GiveWay, missing, CanaryActor, null, cancellationToken);
+                return;
+            }
+
             var stable = ExperimentAnalysis.Arm(state.StepArms, status.Stable);
             var now = time.GetUtcNow();
             await ReadQualityAsync(cancellationToken);
@@ -186,6 +201,7 @@ internal sealed partial class ModelTrafficGrain
                         Expected = from,
                         Reason = $"canary {(promotes ? "promoted" : "rolled back")}: {reason}",
                         By = CanaryActor,
+                        IsAutomatic = !promotes && state.Decisions is [{ By: CanaryActor }, ..],
                     },
                     cancellationToken
                 );

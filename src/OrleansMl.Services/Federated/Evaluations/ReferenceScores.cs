@@ -90,10 +90,16 @@ internal sealed class ReferenceScores(
         );
         var comparison = new RoundComparison { Served = served };
         result = result with { Comparison = comparison };
+
+        // Without a champion, a promotion is compared with the version that it would replace.
+        var number =
+            served.Champion == 0 && model is not null && spec.Promotion is { } promotion
+                ? ModelSuccession.Holder(model, promotion.Alias) ?? 0
+                : served.Champion;
         if (
-            served.Champion == 0
-            || !model!.IsServable(served.Champion)
-            || await grain.GetVersionAsync(served.Champion, cancellationToken) is not { } champion
+            number == 0
+            || !model!.IsServable(number)
+            || await grain.GetVersionAsync(number, cancellationToken) is not { } champion
         )
             return result;
 
@@ -105,7 +111,11 @@ internal sealed class ReferenceScores(
             return result with
             {
                 Compared = scores,
-                Comparison = comparison with { Version = champion.Id, IsChampion = true },
+                Comparison = comparison with
+                {
+                    Version = champion.Id,
+                    IsChampion = number == served.Champion,
+                },
             };
 
         return PromotionPolicy.Parse(spec.Promotion?.When ?? []).Any(rule => rule.TestsChampion)

@@ -5,7 +5,7 @@ using OrleansMl.Services.Comparisons;
 
 namespace OrleansMl.Services.Reports.Automatic;
 
-/// <summary>The promotion rules of a registration that test a report. A <c>promote</c> task applies them, because the report comes later.</summary>
+/// <summary>The promotion rules of a registration that need a report or a comparison on the same rows. A <c>promote</c> task applies them later.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DeferredPromotion")]
 internal sealed record DeferredPromotion
@@ -30,6 +30,10 @@ internal sealed record DeferredPromotion
     [Id(5)]
     public IReadOnlyList<string>? Initiators { get; init; }
 
+    /// <summary>Whether the task also applies <c>no_regression</c>, because the stored scores could not.</summary>
+    [Id(6)]
+    public bool Compares { get; init; }
+
     public WorkSpec ToSpec() =>
         new()
         {
@@ -39,7 +43,7 @@ internal sealed record DeferredPromotion
                 {
                     model = $"{Version}",
                     alias = Alias,
-                    @if = "any",
+                    @if = Compares ? PromotionComparisons.NoRegression : "any",
                     when = Rules,
                     forward_only = true,
                 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Routing;
 
@@ -58,7 +59,7 @@ public sealed class TrafficPlan
     /// <summary>Chooses a request's version, or returns null to use its reference.</summary>
     public int? Choose(string? key, ITrafficRandom random) => _chooser?.Choose(key, random);
 
-    // An arm whose alias no longer resolves is dropped, and its weight goes to the others.
+    // An arm that no longer resolves or is not approved is dropped, and its weight goes to the others.
     private static IArmChooser? Chooser(ModelSnapshot model, TrafficRouting routing)
     {
         var policy = routing.Policy;
@@ -97,6 +98,7 @@ public sealed class TrafficPlan
             routing.Canary is { } canary
             && policy.Canary is { } section
             && CanaryRules.ControlsRouting(canary, model.Aliases.GetValueOrDefault(section.Alias))
+            && new ServingGate(model).FindMissingApproval(canary) is null
             ? new WeightedSplit([
                 ("stable", 1 - canary.Share, canary.Stable),
                 ("candidate", canary.Share, canary.Candidate),
@@ -105,8 +107,12 @@ public sealed class TrafficPlan
     }
 
     // Split traffic never goes to a latest version with incompatible inputs. A shadow's inputs may differ.
-    private static int? FindShared(ModelSnapshot model, string reference) =>
-        reference == "latest" && model.Shared is { } shared ? shared : Find(model, reference);
+    private static int? FindShared(ModelSnapshot model, string reference)
+    {
+        var version =
+            reference == "latest" && model.Shared is { } shared ? shared : Find(model, reference);
+        return version is { } number && new ServingGate(model).MayServe(number) ? number : null;
+    }
 
     private static int? Find(ModelSnapshot model, string reference)
     {

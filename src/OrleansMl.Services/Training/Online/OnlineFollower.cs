@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Services.Training.Online;
 
@@ -95,7 +96,7 @@ internal sealed class OnlineFollower(
         var state = stored ?? await changes.BeginAsync($"{position}", cancellationToken);
         var (next, change) = await changes.CompareAsync(state, cancellationToken);
 
-        var pause = await DescribeCanaryAsync(next, cancellationToken);
+        var pause = await FindPauseAsync(model, next, cancellationToken);
         if (pause is null && change is not null)
         {
             var plan = await PlanAsync(change.Version, cancellationToken);
@@ -128,14 +129,18 @@ internal sealed class OnlineFollower(
         return pause is null ? next : null;
     }
 
-    /// <summary>Describes a canary that would end if the run moved its alias; null if there is none.</summary>
-    private async Task<string?> DescribeCanaryAsync(
+    /// <summary>Describes a rollback or a canary that the run would undo if it moved its alias; null if there is none.</summary>
+    private async Task<string?> FindPauseAsync(
+        ModelSnapshot model,
         OnlineState state,
         CancellationToken cancellationToken
     )
     {
         if (!state.MovesChampion && _spec.PromotionRules.Count == 0)
             return null;
+
+        if (new ServingGate(model).FindSuspension(_spec.PromotionAlias) is { } suspension)
+            return $"The run waits, because {suspension}. The topic keeps the events meanwhile.";
 
         var serving = await grains
             .GetGrain<IModelServingGrain>(_spec.Model)

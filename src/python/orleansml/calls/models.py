@@ -185,14 +185,28 @@ class ModelCalls(TaskCalls):
     def get_aliases(self, name: str) -> dict[str, int]:
         return dict(self._transport.get(api("models", name))["aliases"])
 
-    def set_alias(self, model: Model, alias: str = "champion", *, reason: str | None = None) -> None:
-        """Points an alias at a version, such as `churn@3`. The champion serves requests that name no version."""
+    def set_alias(
+        self,
+        model: Model,
+        alias: str = "champion",
+        *,
+        reason: str | None = None,
+        expected: int | None = None,
+        resume: bool = False,
+    ) -> None:
+        """Points an alias at a version, such as `churn@3`. The champion serves requests that name no version.
+
+        With `expected`, it raises `ConflictError` unless the alias still points to that version (0: to none).
+        A move to an earlier version suspends automatic promotions; `resume=True` lets them go on.
+        """
         version = self.get_model(_versioned(model))
-        body = json_body(given(version=version.version, reason=reason, commandId=new_id()))
+        keys = given(version=version.version, reason=reason, expected=expected, resume=resume or None)
+        body = json_body(keys | {"commandId": new_id()})
         warn_of_effects(self._transport.send("PUT", api("models", version.name, "aliases", alias), body))
 
-    def delete_alias(self, name: str, alias: str) -> None:
-        warn_of_effects(self._transport.send("DELETE", api("models", name, "aliases", alias), commandId=new_id()))
+    def delete_alias(self, name: str, alias: str, *, expected: int | None = None) -> None:
+        query = given(expected=expected, commandId=new_id())
+        warn_of_effects(self._transport.send("DELETE", api("models", name, "aliases", alias), **query))
 
     def promote(
         self,

@@ -115,13 +115,14 @@ internal sealed class BiasJob(JobWorld world, VersionPackages packages) : IAsync
     public async Task AddPackageAsync(int version) =>
         AddPackage(await GetVersionAsync(version), graph: 0);
 
-    public Task SetChampionAsync(int version) =>
+    public Task SetChampionAsync(int version, bool resume = false) =>
         Model.MoveAliasAsync(
             new()
             {
                 CommandId = $"move {++_moves}",
                 Alias = "champion",
                 Version = version,
+                Resume = resume,
             },
             GrainCluster.Cancel
         );

@@ -58,6 +58,38 @@ public sealed class JobComparisonTests
     }
 
     [Fact]
+    public async Task A_job_promotes_nothing_between_a_rollback_and_its_resumption()
+    {
+        await using var job = await BiasJob.CreateAsync();
+        await job.SetChampionAsync(1);
+        await job.SubmitAsync(WithChampion, HasGain);
+        await job.PlayAsync(bias: 6, target: 8);
+
+        await job.SetChampionAsync(1);
+        var suspended = await job.PlayAsync(bias: 7, target: 8);
+        Assert.Equal(2, await job.GetChampionBiasAsync());
+        Assert.Contains("suspended", suspended.Promotion!.Reason);
+
+        await job.SetChampionAsync(1, resume: true);
+        await job.PlayAsync(bias: 8, target: 8);
+        Assert.Equal(8, await job.GetChampionBiasAsync());
+    }
+
+    [Fact]
+    public async Task A_jobs_rule_adds_to_the_comparison_with_the_champion()
+    {
+        await using var job = await BiasJob.CreateAsync();
+        await job.SetChampionAsync(1);
+        await job.SubmitAsync("dataset: lines", "rmse < 9");
+
+        await job.TrainAsync(bias: 5);
+        var worse = await job.TrainAsync(bias: 3);
+
+        Assert.Equal(5, await job.GetChampionBiasAsync());
+        Assert.Contains("clearly worse", worse.Promotion!.Reason);
+    }
+
+    [Fact]
     public async Task A_version_number_stays_fixed()
     {
         await using var job = await BiasJob.CreateAsync();
@@ -78,7 +110,7 @@ public sealed class JobComparisonTests
         await job.SetChampionAsync(await job.RegisterAsync(bias: 3, graph: 1));
 
         var blocked = await job.PlayAsync(bias: 8, target: 8);
-        await job.SetChampionAsync(1);
+        await job.SetChampionAsync(1, resume: true);
         var recovered = await job.PlayAsync(bias: 8, target: 8);
 
         Assert.False(blocked.Promotion!.Promoted);

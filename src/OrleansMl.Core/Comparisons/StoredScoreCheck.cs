@@ -1,0 +1,181 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Numerics;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Core.Training.WarmStart;
+
+namespace OrleansMl.Core.Comparisons;
+
+/// <summary>
+/// Decides from the scores that are known at its registration whether a version is clearly worse than the served one. Unlike a
+/// <see cref="NoRegressionCheck"/>, it scores no rows, so a run's result can say at once which version serves.
+/// </summary>
+/// <param name="Candidate">The new version.</param>
+/// <param name="Served">The version that it would replace.</param>
+/// <param name="Rescored">The served version's scores on the candidate's rows; null if it has only its own.</param>
+public sealed record StoredScoreCheck(
+    ModelVersionSnapshot Candidate,
+    ModelVersionSnapshot Served,
+    Evaluation? Rescored = null
+)
+{
+    private const int MinRows = 10;
+    private const double StandardErrorsPerMargin = 1.96;
+
+    // A weak model beats its baseline on some samples and not on others, but keeps most of its lead.
+    private const double KeptFractionOfLead = 0.5;
+
+    private static readonly string[] HeldOutSplits = ["test", "cross_validation", "validation"];
+
+    // No honest model reaches the scores of one that has these warnings.
+    private static readonly string[] Inflating =
+    [
+        TrainingWarningCodes.TargetLeakage,
+        TrainingWarningCodes.TrainTestOverlap,
+        TrainingWarningCodes.TemporalLeakage,
+        TrainingWarningCodes.GroupLeakage,
+        TrainingWarningCodes.BlockedData,
+    ];
+
+    /// <summary>Whether the scores describe other batches or periods, so that a rule's promotion must also wait for a comparison on the same rows.</summary>
+    public bool NeedsSameRows =>
+        Candidate.Lineage is { Run: not null, QuantizedFrom: null }
+        && (
+            VersionKinds.IsUpdate(Candidate)
+            || (
+                TaskRegistry.Of(Candidate.Signature) is { ReadsHistory: true } task
+                && task.NeedsRescoring(Candidate.Evaluations, Served.Evaluations)
+            )
+        );
+
+    /// <summary>Checks whether a version's scores describe only its last events. An online run compares its weights itself.</summary>
+    public static bool IsOnline(ModelVersionSnapshot version) =>
+        version is { Lineage.Run: not null } && ModelHistories.IsOnline(version.Lineage);
+
+    /// <summary>Returns the reason to keep the served version; null if there is none.</summary>
+    public string? FindObjection()
+    {
+        if (
+            HeldOut(Candidate) is not { } own
+            || (Rescored ?? HeldOut(Served)) is not { } served
+            || !VersionKinds.HaveSameTargets(Candidate, Served)
+            || Inflating.Any(code => HasWarning(Served, code) && !HasWarning(Candidate, code))
+        )
+            return null;
+
+        var deciding = VersionKinds.DecidingMetricOf(Candidate);
+        var outputs = own.BeatsBaseline.Keys.Union(served.BeatsBaseline.Keys).ToList();
+        return outputs
+            .DefaultIfEmpty("")
+            .Select(output =>
+            {
+                var prefix = outputs.Count > 1 ? MetricNames.Prefix(output, outputs.Count) : "";
+                return FindBaselineFailure(own, served, output, Named(deciding, prefix))
+                    ?? CompareScores(own, served, ChooseMetric(own, served, deciding, prefix));
+            })
+            .FirstOrDefault(objection => objection is not null);
+    }
+
+    private static Evaluation? HeldOut(ModelVersionSnapshot version) =>
+        HeldOutSplits
+            .SelectMany(split => version.Evaluations.Where(each => each.Split == split))
+            .FirstOrDefault(each => each.Examples >= MinRows);
+
+    private static bool HasWarning(ModelVersionSnapshot version, string code) =>
+        version.Warnings?.Any(warning => warning.Code == code) == true;
+
+    private static MetricInfo Named(MetricInfo metric, string prefix) =>
+        metric with
+        {
+            Name = prefix + metric.Name,
+        };
+
+    // ROC AUC comes first, because class weights and a changed frequency of the classes move the log loss of an equally good model.
+    private static MetricInfo? ChooseMetric(
+        Evaluation own,
+        Evaluation served,
+        MetricInfo deciding,
+        string prefix
+    ) =>
+        new[] { CommonMetrics.RocAuc, deciding, CommonMetrics.LogLoss, CommonMetrics.Rmse }
+            .Select(metric => Named(metric, prefix))
+            .FirstOrDefault(metric =>
+                double.IsFinite(metric.LossIn(own.Metrics) - metric.LossIn(served.Metrics))
+            );
+
+    /// <summary>Returns the fraction of its baseline's loss that a model avoids; NaN without a baseline.</summary>
+    private static double LeadOf(Evaluation scores, MetricInfo metric) =>
+        1 - (metric.LossIn(scores.Metrics) / metric.LossIn(scores.Baseline));
+
+    // A federated job's central evaluation has no intervals, so the number of rows gives a rough one.
+    private static double MarginOf(Evaluation scores, MetricInfo metric)
+    {
+        if (scores.ConfidenceIntervals.TryGetValue(metric.Name, out var interval))
+            return (interval.High - interval.Low) / 2;
+
+        var loss = metric.LossIn(scores.Metrics);
+        var deviation = metric.IsLowerBetter ? Math.Abs(loss) : Math.Sqrt(loss * (1 - loss));
+        return StandardErrorsPerMargin * deviation / Math.Sqrt(scores.Examples);
+    }
+
+    private static bool IsScoredOnOneBatch(ModelVersionSnapshot version) =>
+        VersionKinds.IsUpdate(version)
+        || (version.Lineage.Parent is not null && TaskRegistry.Of(version.Signature).HasOwnUpdates);
+
+    private string? FindBaselineFailure(
+        Evaluation own,
+        Evaluation served,
+        string output,
+        MetricInfo metric
+    )
+    {
+        if (
+            own.BeatsBaseline.GetValueOrDefault(output, true)
+            || !served.BeatsBaseline.GetValueOrDefault(output)
+        )
+            return null;
+
+        var lead = LeadOf(own, metric);
+        var fails = IsScoredOnOneBatch(Candidate)
+            ? own.Examples >= RegressionLimit.ManyRows && lead <= 0
+            : !(lead >= KeptFractionOfLead * LeadOf(served, metric));
+        return fails
+            ? $"unlike version {Served.Id.Version}, it is not clearly better than a baseline that ignores the inputs"
+            : null;
+    }
+
+    private string? CompareScores(Evaluation own, Evaluation served, MetricInfo? metric)
+    {
+        // Privacy costs accuracy on purpose.
+        if (
+            metric is null
+            || (Candidate.Lineage.Privacy is not null && Served.Lineage.Privacy is null)
+        )
+            return null;
+
+        // An error that has grown only with its baseline's comes from the unit or the spread of the labels.
+        var leadMargin = MarginOf(own, metric) / metric.LossIn(own.Baseline);
+        if (
+            Rescored is null
+            && (
+                NeedsSameRows
+                || IsScoredOnOneBatch(Candidate)
+                || (IsScoredOnOneBatch(Served) && TaskRegistry.Of(Served.Signature).HasOwnUpdates)
+                || LeadOf(own, metric) >= LeadOf(served, metric) - leadMargin
+            )
+        )
+            return null;
+
+        var reference = metric.LossIn(served.Metrics);
+        var (first, second) = (MarginOf(own, metric), MarginOf(served, metric));
+        var comparison = LossComparison.OfMargin(
+            reference - metric.LossIn(own.Metrics),
+            Rescored is null ? double.Hypot(first, second) : Math.Max(first, second),
+            own.Examples
+        );
+        return RegressionLimit.OfRetraining.IsExceeded(comparison, metric, reference)
+            ? $"it is clearly worse than version {Served.Id.Version} on {(Rescored is null ? "their own held-out rows" : "the same rows")}: {MetricCatalog.WordsOf(metric.Name)} {own.Metrics[metric.Name]:G3} vs. {served.Metrics[metric.Name]:G3}"
+            : null;
+    }
+}
