@@ -20,7 +20,7 @@ def table(shuffled=None):
 
 def test_a_worse_version_does_not_take_over_and_a_rollback_stops_a_flow(silo):
     client, name = orleansml.Client(silo.url, silo.key), "gated"
-    config = {"model": name, "dataset": name, "input_features": "all", "model_type": "linear"}
+    config = {"model": name, "dataset": name, "input_features": "all"}
     config["output_features"] = [{"name": "y", "type": "binary"}]
 
     def served_after(rows, **keys):

@@ -37,7 +37,7 @@ internal sealed class BiasEvaluator(float right) : IRoundEvaluator
         return new Evaluation
         {
             Split = split,
-            Examples = 1,
+            Examples = 100,
             Metrics = new Dictionary<string, double> { ["rmse"] = Math.Abs(bias - right) },
         };
     }
