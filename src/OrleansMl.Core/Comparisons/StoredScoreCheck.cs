@@ -38,16 +38,23 @@ public sealed record StoredScoreCheck(
         TrainingWarningCodes.BlockedData,
     ];
 
-    /// <summary>Whether the scores describe other batches or periods, so that a rule's promotion must also wait for a comparison on the same rows.</summary>
+    /// <summary>Whether the scores describe other batches or periods, or ignore new sample weights, so that a rule's promotion must also wait for a comparison on the same rows.</summary>
     public bool NeedsSameRows =>
-        Candidate.Lineage is { Run: not null, QuantizedFrom: null }
+        Candidate.Lineage is { Run: not null, QuantizedFrom: null, Privacy: null }
         && (
             VersionKinds.IsUpdate(Candidate)
+            || HasOtherWeights
             || (
                 TaskRegistry.Of(Candidate.Signature) is { ReadsHistory: true } task
                 && task.NeedsRescoring(Candidate.Evaluations, Served.Evaluations)
             )
         );
+
+    // Stored scores are unweighted, and a version that favors other rows loses on them by design.
+    private bool HasOtherWeights =>
+        !VersionKinds
+            .SampleWeightsOf(Candidate)
+            .SequenceEqual(VersionKinds.SampleWeightsOf(Served));
 
     /// <summary>Checks whether a version's scores describe only its last events. An online run compares its weights itself.</summary>
     public static bool IsOnline(ModelVersionSnapshot version) =>
@@ -60,6 +67,7 @@ public sealed record StoredScoreCheck(
             HeldOut(Candidate) is not { } own
             || (Rescored ?? HeldOut(Served)) is not { } served
             || !VersionKinds.HaveSameTargets(Candidate, Served)
+            || HasOtherWeights
             || Inflating.Any(code => HasWarning(Served, code) && !HasWarning(Candidate, code))
         )
             return null;

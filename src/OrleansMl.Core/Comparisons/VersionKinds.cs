@@ -24,6 +24,13 @@ internal static class VersionKinds
     public static bool HaveSameTargets(ModelVersionSnapshot one, ModelVersionSnapshot other) =>
         TargetsOf(one).SequenceEqual(TargetsOf(other));
 
+    /// <summary>Returns the columns that weighted a version's training rows.</summary>
+    public static IReadOnlyList<string> SampleWeightsOf(ModelVersionSnapshot version) =>
+        version.Lineage.Config is { } yaml
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+            ? [.. config.Outputs.Select(output => output.SampleWeight).OfType<string>()]
+            : [];
+
     /// <summary>Returns the metric that decides for a version's first output.</summary>
     public static MetricInfo DecidingMetricOf(ModelVersionSnapshot version) =>
         TargetsOf(version).FirstOrDefault().Quantile is null

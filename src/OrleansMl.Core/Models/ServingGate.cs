@@ -43,12 +43,22 @@ public sealed class ServingGate(ModelSnapshot model)
     public string? FindObjection(string alias, StoredScoreCheck? scores) =>
         FindSuspension(alias) ?? scores?.FindObjection();
 
-    /// <summary>Checks whether a move is a person's rollback. Without a champion, the latest version is the one that is undone.</summary>
-    public bool Suspends(AliasMove move)
+    /// <summary>Returns the version that a person's rollback undoes; null if the move is none.</summary>
+    /// <param name="latest">The version that serves because there is no champion; otherwise null.</param>
+    public int? FindUndone(AliasMove move, ModelVersionSnapshot? latest = null)
     {
         ArgumentNullException.ThrowIfNull(move);
-        return move is { IsAutomatic: false, Resume: false }
-            && move.Version < ModelSuccession.Holder(model, move.Alias);
+        if (move is { IsAutomatic: true } or { Resume: true })
+            return null;
+
+        // Choosing a first champion among the versions is no rollback, unless it takes the requests from an online run or a federated job.
+        var holder =
+            move.Alias == Champion
+            && latest is not null
+            && VersionKinds.LearnedOutsideDataset(latest)
+                ? latest.Id.Version
+                : model.Aliases.GetValueOrDefault(move.Alias);
+        return move.Version < holder ? holder : null;
     }
 
     /// <exception cref="ConflictException">The alias has moved, the version is not approved, or automatic promotions are suspended.</exception>

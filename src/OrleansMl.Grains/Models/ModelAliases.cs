@@ -15,15 +15,15 @@ internal sealed class ModelAliases(string name, ModelOptions options, TimeProvid
         $"{alias}: {(from is null ? "no version" : $"version {from}")} -> {(to is null ? "no version" : $"version {to}")}";
 
     /// <summary>Validates and applies a caller's move, and records it for retries and for the audit log.</summary>
-    public ModelState Apply(ModelState state, AliasMove move)
+    /// <param name="latest">The version that serves because there is no champion; otherwise null.</param>
+    public ModelState Apply(ModelState state, AliasMove move, ModelVersionSnapshot? latest)
     {
         if (!state.Exists())
             throw new NotFoundException($"Model '{name}' was not found.");
         if (move.Version is { } version)
             state.RequireVersion(name, version);
 
-        var model = state.ToSnapshot(name);
-        var gate = new ServingGate(model);
+        var gate = new ServingGate(state.ToSnapshot(name));
         gate.Require(move);
         CheckLimit(state, move.Version is null ? null : move.Alias);
 
@@ -39,14 +39,8 @@ internal sealed class ModelAliases(string name, ModelOptions options, TimeProvid
             $"{DescribeMove(move.Alias, from, move.Version)}{(move.Reason.Length > 0 ? $": {move.Reason}" : "")}"
         );
 
-        if (gate.Suspends(move))
-            next = Suspend(
-                next,
-                next.History[0] with
-                {
-                    From = ModelSuccession.Holder(model, move.Alias),
-                }
-            );
+        if (gate.FindUndone(move, latest) is { } undone)
+            next = Suspend(next, next.History[0] with { From = undone });
         else if (move.Resume && gate.FindSuspension(move.Alias) is not null)
         {
             next = Resume(next, move.Alias);

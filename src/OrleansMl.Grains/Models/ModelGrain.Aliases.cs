@@ -22,7 +22,13 @@ internal sealed partial class ModelGrain : IPromotionSuspensions
         if (_state.Current.FindCommand(move.CommandId) is { } command)
             return Aliases.Replay(_state.Current, command, move);
 
-        var next = Aliases.Apply(_state.Current, move);
+        var state = _state.Current;
+        var latest =
+            move.Version < state.LastVersion
+            && !state.Aliases.ContainsKey(PromotionPolicy.ChampionAlias)
+                ? await ReadVersionAsync(state.LastVersion, cancellationToken)
+                : null;
+        var next = Aliases.Apply(state, move, latest);
         await _state.CommitAsync(await WithRowClassesAsync(next, cancellationToken));
         await PublishAsync();
         return Snapshot();

@@ -112,6 +112,7 @@ public sealed class ActionSweep(SweepSite site, Browser browser)
         await models.DownloadAsync("shop.model", "1", ModelFile.Onnx, onnx, Token);
         for (var version = 1; version <= 3; version++)
             await models.ImportAsync(model, onnx, cancellationToken: Token);
+        await models.MoveAliasAsync(model, "champion", 3, cancellationToken: Token);
         await models.MoveAliasAsync(model, "champion", 1, cancellationToken: Token);
         await models.ProposeAsync(model, "3", cancellationToken: Token);
         await StartCanaryAsync("3");

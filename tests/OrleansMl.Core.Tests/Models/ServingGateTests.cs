@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Models;
@@ -45,17 +46,33 @@ public sealed class ServingGateTests
     {
         var gate = new ServingGate(Model);
 
-        Assert.True(gate.Suspends(Move(1)));
-        Assert.False(gate.Suspends(Move(2)));
-        Assert.False(gate.Suspends(Move(null)));
-        Assert.False(gate.Suspends(Move(1) with { IsAutomatic = true }));
-        Assert.False(gate.Suspends(Move(1) with { Resume = true }));
-        Assert.False(gate.Suspends(Move(1) with { Alias = "staging" }));
-        Assert.True(
-            new ServingGate(Model with { Aliases = new Dictionary<string, int>() }).Suspends(
-                Move(4)
-            )
-        );
+        Assert.Equal(2, gate.FindUndone(Move(1)));
+        Assert.Null(gate.FindUndone(Move(2)));
+        Assert.Null(gate.FindUndone(Move(null)));
+        Assert.Null(gate.FindUndone(Move(1) with { IsAutomatic = true }));
+        Assert.Null(gate.FindUndone(Move(1) with { Resume = true }));
+        Assert.Null(gate.FindUndone(Move(1) with { Alias = "staging" }));
+    }
+
+    [Fact]
+    public void A_first_champion_is_a_rollback_only_from_a_version_that_a_job_keeps_replacing()
+    {
+        var gate = new ServingGate(Model with { Aliases = new Dictionary<string, int>() });
+        var imported = new ModelVersionSnapshot
+        {
+            Id = new("churn", 5),
+            Onnx = ArtifactId.Of([1]),
+            Signature = new() { Inputs = [], Outputs = [] },
+            Lineage = new(),
+            CreatedAt = default,
+        };
+        var federated = imported with
+        {
+            Lineage = new() { Parent = new("churn", 4), Source = "federated/phones/7" },
+        };
+
+        Assert.Null(gate.FindUndone(Move(4), imported));
+        Assert.Equal(5, gate.FindUndone(Move(4), federated));
     }
 
     [Fact]
