@@ -176,6 +176,24 @@ public sealed class ModelDataTests(ProjectsSilo silo)
         }
     }
 
+    [Fact]
+    public async Task Training_on_the_name_of_a_purged_dataset_grants_nothing_of_its_sources()
+    {
+        var heir = await silo.CreateKeyAsync("heir --role shop:trainer --model shop.heir");
+        var job = await silo.Shop.SucceedAsync(
+            "POST jobs",
+            "{ model: shop.late, dataset: shop.parcels, output: shop.estate }"
+        );
+        await silo.Shop.WaitAsync($"jobs/{job.GetProperty("id")}");
+        (await silo.Shop.OmlAsync("dataset delete shop.estate --purge")).Done();
+
+        await heir.SucceedAsync("POST datasets/shop.estate/import-path", File);
+        await TrainAsync(heir, "heir", $"{{ model: shop.heir, dataset: shop.estate, {Trees} }}");
+
+        await heir.SucceedAsync("GET datasets/shop.estate");
+        await heir.FailAsync(Forbidden, "it holds data of", "GET datasets/shop.parcels");
+    }
+
     private async Task TrainAsync(ApiCaller caller, string name, string config) =>
         (await caller.OmlAsync($"train {silo.Write($"{name}.yaml", config)} --follow")).Done();
 }
