@@ -78,7 +78,7 @@ internal sealed class NameFinder(HttpContext context, NameQuery query)
             .ListAsync(
                 new CatalogQuery(source.CatalogKind, [], Limit: MaxCatalogRows)
                 {
-                    Names = Caller.Visible(context, source.Resource),
+                    Names = await DataAccess.VisibleAsync(context, source.Resource),
                     Words = query.PlainParts,
                     SearchesSummary = source.IsNamedInSummary,
                 },

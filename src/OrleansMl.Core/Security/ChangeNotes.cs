@@ -45,13 +45,17 @@ public sealed class ChangeNotes
 
     /// <summary>Requires the method's permission for a resource that its arguments name. Does nothing if the caller is a silo.</summary>
     /// <exception cref="AccessRefusedException">The client's roles do not cover the resource.</exception>
-    public static void Require(ResourceKind kind, string name)
+    /// <param name="any">The permissions to require instead of the method's.</param>
+    public static void Require(ResourceKind kind, string name, Permission? any = null)
     {
         if (Current.Value is not { } call)
             return;
 
         var rule = call._rule;
-        if (call._policy.Denial(call._grant, rule.Any, kind, name, rule.OwnerOnly) is { } denial)
+        if (
+            call._policy.Denial(call._grant, any ?? rule.Any, kind, name, rule.OwnerOnly) is
+            { } denial
+        )
             throw new AccessRefusedException(denial);
     }
 

@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Security;
 /// <summary>The names that a caller may see, in a form that a database query can apply.</summary>
 /// <param name="Projects">The projects whose names are included; may contain the default project.</param>
 /// <param name="Prefixed">All projects except the default project, which owns the names that have none of these prefixes.</param>
-/// <param name="Shared">Single names of other projects that are included, with their versions.</param>
+/// <param name="Shared">Single names that are included whatever their project, with their versions.</param>
 public sealed record NameFilter(
     IReadOnlySet<string> Projects,
     IReadOnlySet<string> Prefixed,

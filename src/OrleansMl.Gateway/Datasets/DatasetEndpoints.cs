@@ -201,11 +201,11 @@ internal static class DatasetEndpoints
         );
     }
 
-    private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
-        CatalogPages.ReadAsync(
+    private static async Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>
+        await CatalogPages.ReadAsync(
             catalog,
             CatalogKinds.Dataset,
-            Caller.Visible(context, ResourceKind.Dataset),
+            await DataAccess.VisibleAsync(context, ResourceKind.Dataset),
             context
         );
 

@@ -97,7 +97,7 @@ internal static class FeatureEndpoints
 
     private static async Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context)
     {
-        var visible = Caller.Visible(context, ResourceKind.FeatureView);
+        var visible = await DataAccess.VisibleAsync(context, ResourceKind.FeatureView);
         if (QueryReading.Text(context.Request, "search") is not { } search)
             return await CatalogPages.ReadAsync(
                 catalog,

@@ -64,7 +64,7 @@ internal static class LabelingEndpoints
 
     private static async Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context)
     {
-        var visible = Caller.Visible(context, ResourceKind.Labeling);
+        var visible = await DataAccess.VisibleAsync(context, ResourceKind.Labeling);
         if (QueryReading.Text(context.Request, "search") is not { } search)
             return await CatalogPages.ReadAsync(catalog, CatalogKinds.Labeling, visible, context);
 

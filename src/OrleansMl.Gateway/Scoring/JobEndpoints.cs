@@ -255,6 +255,10 @@ internal static class JobEndpoints
         var job = await context.Grain<IInferenceJobGrain>(id).GetAsync(context.RequestAborted)
             ?? throw new NotFoundException($"Job '{id}' was not found.");
         Caller.RequireModel(context, job.Spec.Model.Name);
+        // The permission to predict covers responses to requests, but no stored rows.
+        if (job.Spec.Dataset is not null)
+            Caller.Require(context, Permission.Read, ResourceKind.Task, id);
+
         return job;
     }
 }

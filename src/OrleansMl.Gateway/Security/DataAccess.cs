@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Services.Projects;
 
@@ -32,6 +33,12 @@ internal static class DataAccess
     ) =>
         Caller.May(context, Permission.Read, kind, name)
         && await DenialAsync(context, kind, name) is null;
+
+    /// <summary>Returns the names of a kind that the caller may read; null if that is every name.</summary>
+    public static Task<NameFilter?> VisibleAsync(HttpContext context, ResourceKind kind) =>
+        context
+            .RequestServices.GetRequiredService<ModelScopeGuard>()
+            .VisibleAsync(Caller.Of(context).Grant, kind, context.RequestAborted);
 
     private static Task<string?> DenialAsync(HttpContext context, ResourceKind kind, string name) =>
         context

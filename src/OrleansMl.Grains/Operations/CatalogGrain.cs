@@ -8,18 +8,22 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Operations;
 
 [GrainType("oml-catalog")]
 [StatelessWorker]
 [Reentrant]
-internal sealed class CatalogGrain(ICatalog catalog, AccessPolicy policy) : Grain, ICatalogGrain
+internal sealed class CatalogGrain(ICatalog catalog, ModelScopeGuard scope) : Grain, ICatalogGrain
 {
     private const int MaxLimit = 500;
     private const int MaxPrefixLength = 200;
 
-    public Task<CatalogPage> ListAsync(CatalogRequest request, CancellationToken cancellationToken)
+    public async Task<CatalogPage> ListAsync(
+        CatalogRequest request,
+        CancellationToken cancellationToken
+    )
     {
         if (request is not { Offset: >= 0, Limit: >= 1 and <= MaxLimit })
             throw new InvalidInputException(
@@ -42,12 +46,16 @@ internal sealed class CatalogGrain(ICatalog catalog, AccessPolicy policy) : Grai
             request.Limit
         )
         {
-            Names = Authorize(request, resource),
+            Names = await AuthorizeAsync(request, resource, cancellationToken),
         };
-        return catalog.ReadPageAsync(query, cancellationToken);
+        return await catalog.ReadPageAsync(query, cancellationToken);
     }
 
-    private NameFilter? Authorize(CatalogRequest request, ResourceKind resource)
+    private async Task<NameFilter?> AuthorizeAsync(
+        CatalogRequest request,
+        ResourceKind resource,
+        CancellationToken cancellationToken
+    )
     {
         if (ChangeNotes.Grant is not { } caller)
             return null;
@@ -66,7 +74,7 @@ internal sealed class CatalogGrain(ICatalog catalog, AccessPolicy policy) : Grai
                 $"'{caller.Name}' is limited to the models {caller.Models}, but listing {request.Kind} requires access to all models."
             );
 
-        return policy.Visible(caller, Permission.Read, resource);
+        return await scope.VisibleAsync(caller, resource, cancellationToken);
     }
 
     private static string[] ParseStatuses(string? text, string[] known) =>

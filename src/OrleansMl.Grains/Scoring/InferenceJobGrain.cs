@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Security;
@@ -89,7 +90,13 @@ internal sealed class InferenceJobGrain(
         return Snapshot();
     }
 
-    protected override void RequireCaller() => ChangeNotes.RequireModel(State.Spec!.Model.Name);
+    protected override void RequireCaller()
+    {
+        ChangeNotes.RequireModel(State.Spec!.Model.Name);
+        // The permission to predict covers responses to requests, but no stored rows.
+        if (State.Spec.Dataset is not null)
+            ChangeNotes.Require(ResourceKind.Task, Id, Permission.Read);
+    }
 
     protected override WorkStart Start(IReadOnlyList<string> slots) =>
         new()

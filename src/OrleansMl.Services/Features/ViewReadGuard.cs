@@ -33,7 +33,9 @@ public sealed class ViewReadGuard(ModelScopeGuard scope, TimeProvider time)
             // Only views that exist get a verdict, which bounds their number.
             served.Find(view);
             if (await GetVerdict(use, served.Number).HoldsRecords.WaitAsync(cancellationToken))
-                throw new AccessRefusedException(ModelScopeGuard.DenyRecords(caller, use));
+                throw new AccessRefusedException(
+                    $"'{caller.Name}' is not allowed to read {use}, because it holds the histories, outcomes or requests of a model's users. That requires {RolePermissions.DescribeRequired(Permission.Read)}."
+                );
         }
     }
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
@@ -8,8 +9,7 @@ namespace OrleansMl.Services.Projects;
 
 /// <summary>
 /// Protects data like the models that it belongs to (<see cref="DataOwnership"/>), at every entrance. It follows <see cref="AccessPolicy"/>,
-/// which decides by names alone. A key that is limited to some models reads and changes no other model's data, and a caller that may only
-/// predict reads none of a model's records.
+/// which decides by names alone. A key that is limited to some models reads and changes no other model's data.
 /// </summary>
 public sealed class ModelScopeGuard(
     Derivations derivations,
@@ -61,22 +61,47 @@ public sealed class ModelScopeGuard(
         return await DenyLimitedAsync(caller, use, graph, cancellationToken);
     }
 
-    /// <summary>Returns why any caller may not read the values of a dataset or feature view, or null if it may.</summary>
-    public async Task<string?> ReadDenialAsync(
+    /// <summary>Returns why a caller that is limited to some models may not read a dataset or feature view, or null.</summary>
+    public Task<string?> ReadDenialAsync(
         AccessGrant caller,
         ResourceKind kind,
         string name,
         CancellationToken cancellationToken
+    ) =>
+        DenyLimitedAsync(
+            caller,
+            ResourceUse.Read(kind, name),
+            new(derivations, catalog, cancellationToken),
+            cancellationToken
+        );
+
+    /// <summary>Returns the names of a kind that a caller may read, without the data of models outside its scope; null if that is every name.</summary>
+    public async Task<NameFilter?> VisibleAsync(
+        AccessGrant caller,
+        ResourceKind kind,
+        CancellationToken cancellationToken
     )
     {
-        var use = ResourceUse.Read(kind, name);
-        var graph = new DataGraph(derivations, catalog, cancellationToken);
-        if (!caller.Models.All)
-            return await DenyLimitedAsync(caller, use, graph, cancellationToken);
+        var visible = policy.Visible(caller, Permission.Read, kind);
+        var catalogKind = kind switch
+        {
+            ResourceKind.Dataset => CatalogKinds.Dataset,
+            ResourceKind.FeatureView => CatalogKinds.FeatureView,
+            ResourceKind.Labeling => CatalogKinds.Labeling,
+            _ => null,
+        };
+        if (caller.Models.All || catalogKind is null)
+            return visible;
 
-        return !MayReadRecords(caller, use) && await HoldsRecordsAsync(use, cancellationToken)
-            ? DenyRecords(caller, use)
-            : null;
+        var graph = new DataGraph(derivations, catalog, cancellationToken);
+        var query = new CatalogQuery(catalogKind, []) { Names = visible };
+        HashSet<string> readable = [];
+        foreach (var row in await catalog.ListAllAsync(query, cancellationToken))
+        {
+            if (await FindDataReasonAsync(caller, ResourceUse.Read(kind, row.Key), graph) is null)
+                readable.Add(row.Key);
+        }
+        return NameFilter.OwnedBy(projects) with { Shared = readable };
     }
 
     /// <summary>Checks whether the caller's roles cover a resource even if it holds a model's records.</summary>
@@ -93,9 +118,6 @@ public sealed class ModelScopeGuard(
         var claims = await ownership.FindClaimsAsync(DataGraph.NodeOf(use.Kind, use.Name)!);
         return claims.Exists(claim => claim.Kind is DataClaimKind.Records);
     }
-
-    internal static string DenyRecords(AccessGrant caller, ResourceUse use) =>
-        $"'{caller.Name}' is not allowed to read {use}, because it holds the histories, outcomes or requests of a model's users. That requires {RolePermissions.DescribeRequired(Permission.Read)}.";
 
     private async Task<string?> DenyLimitedAsync(
         AccessGrant caller,

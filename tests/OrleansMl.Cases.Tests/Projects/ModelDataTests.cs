@@ -152,7 +152,10 @@ public sealed class ModelDataTests(ProjectsSilo silo)
         }
 
         var app = await silo.CreateKeyAsync("outcomes-app --role shop:predictor");
-        await app.FailAsync(Forbidden, "outcomes", $"GET jobs/{job.GetProperty("id")}/parts/0");
+        await app.FailAsync(Forbidden, "reader", $"GET jobs/{job.GetProperty("id")}/parts/0");
+
+        Assert.Contains("shop.eta-outcomes", $"{await owner.SucceedAsync("GET datasets")}");
+        Assert.DoesNotContain("shop.eta-outcomes", $"{await other.SucceedAsync("GET datasets")}");
 
         // A dataset that only has such a name is ordinary data.
         await silo.Shop.SucceedAsync("POST datasets/shop.trial-outcomes/import-path", File);
