@@ -173,6 +173,7 @@ public static class GrainsSiloBuilderExtensions
 
         services.AddCheckedOptions<KeyRingOptions>(KeyRingOptions.Section);
         services.TryAddSingleton<KeyRing>();
+        services.TryAddSingleton<ClusterKeyRing>();
         services.TryAddSingleton<IProjects, ReplicatedProjects>();
         services.TryAddSingleton<AccessPolicy>();
         services.AddSingleton<KeyRingPush>();

@@ -34,6 +34,8 @@ public static class ServingServiceCollectionExtensions
             .AddSingleton<ShadowQueue>()
             .AddSingleton<ShadowRunner>()
             .AddSingleton<TrafficRouter>()
+            .AddSingleton<PredictionIdSigner>()
+            .AddSingleton<OutcomeAccess>()
             .AddSingleton<ITrafficRandom>(
                 new TrafficRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)))
             )

@@ -348,7 +348,7 @@ def test_on_three_silos_with_a_kill_no_request_fails_or_lists_an_item_just_taken
     first = three_silos[0]
     train(orleansml.Client(first.url, first.key), "shop", make_shop(), topic="clicks")
     enable_cache(first, "shop")
-    _, created = first.http("POST", "/api/v1/keys", {"name": "app", "roles": ["predictor", "reader"]})
+    _, created = first.http("POST", "/api/v1/keys", {"name": "app", "roles": ["backend", "reader"]})
     stop = threading.Event()
     rounds = [0] * 3
 

@@ -8,6 +8,7 @@ import pandas as pd
 import pytest
 
 import orleansml
+from orleansml._bodies import json_body
 
 
 def draw(count, first=0):
@@ -44,7 +45,7 @@ def test_settings_that_are_not_named_stay(client, model):
     assert repr(status).startswith(f"{model}: Last cycle")
 
 
-@pytest.mark.parametrize("role", ["admin", "predictor"])
+@pytest.mark.parametrize("role", ["admin", "backend"])
 def test_outcomes_by_key_become_rows_unless_they_are_unobservable(silo, client, model, role):
     client.retrain(model, continuous=True, key="order", keep=["user"], min_outcomes=10_000)
     secret = silo.http("POST", "/api/v1/keys", {"name": model, "roles": [role]})[1]["secret"]
@@ -63,6 +64,33 @@ def test_outcomes_by_key_become_rows_unless_they_are_unobservable(silo, client, 
     assert dict(zip(stored.order, stored.y)) == dict(zip(observed.order.astype(str), observed.y))
     assert set(stored.user) == {"7"}
     assert status.rows == len(observed)
+
+
+def test_a_public_key_speaks_only_for_its_own_predictions(silo, client, model):
+    client.retrain(model, continuous=True, key="order", min_outcomes=10_000)
+    created = silo.http("POST", "/api/v1/keys", {"name": model, "roles": ["predictor"], "models": [model]})[1]
+    page = orleansml.Client(silo.url, created["secret"])
+    case = pd.DataFrame({"a": [0.25], "b": [0.5], "order": [7_001]})
+    client.predict(model, case)
+
+    # The visitor names that case later, in a table and in a JSON request.
+    [in_table] = page.predict(model, case.assign(a=1.0), ids=True).prediction_id
+    body = json_body({"instances": [{"a": 1.5, "b": 0.5, "order": "7001"}]})
+    in_json = page._transport.send("POST", f"/api/v1/models/{model}/predict", body)["predictionId"]
+
+    def report(**outcome):
+        body = json_body({"outcomes": [outcome | {"label": "early", "correction": True}]})
+        return page._transport.send("POST", f"/api/v1/models/{model}/feedback", body)
+
+    assert [report(prediction=own)["quality"]["joined"] for own in (in_table, in_json)] == [1, 1]
+    client.report_outcomes(model, case.assign(y="late"), key="order", label="y")
+    for foreign in ({"key": "7001"}, {"prediction": in_json[:-1] + ("1" if in_json[-1] == "0" else "0")}):
+        with pytest.raises(orleansml.PermissionDeniedError, match="only by the prediction IDs"):
+            report(**foreign)
+
+    stored = client.export_dataset(client.retrain(model).dataset).dropna(subset="prediction_id").sort_values("a")
+    rows = list(zip(stored.a, stored.order.fillna(""), stored.y))
+    assert rows == [(0.25, "7001", "late"), (1.0, "", "early"), (1.5, "", "early")]
 
 
 def test_a_missing_or_unknown_key_is_counted(client, model):

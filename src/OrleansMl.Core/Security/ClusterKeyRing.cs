@@ -9,6 +9,7 @@ namespace OrleansMl.Core.Security;
 public sealed class ClusterKeyRing(TimeProvider time, IOptions<ClusterTokenOptions> options)
 {
     private readonly TimeSpan _delay = options.Value.ActivationDelay;
+    private volatile byte[] _predictionSecret = RandomNumberGenerator.GetBytes(32);
     private Copy? _copy;
 
     /// <summary>Whether keys were read.</summary>
@@ -25,6 +26,13 @@ public sealed class ClusterKeyRing(TimeProvider time, IOptions<ClusterTokenOptio
 
     /// <summary>The keys, newest first.</summary>
     public IReadOnlyList<ClusterKeyMaterial> Keys => Volatile.Read(ref _copy)?.Keys ?? [];
+
+    /// <summary>The secret that signs prediction IDs. It is a random one until the cluster's is loaded, which is before a silo's first call.</summary>
+    public ReadOnlyMemory<byte> PredictionSecret
+    {
+        get => _predictionSecret;
+        set => _predictionSecret = value.ToArray();
+    }
 
     /// <summary>Applies the keys, given newest first. A new key starts signing only after every silo has had time to load it; the first key signs immediately.</summary>
     public void Apply(IReadOnlyList<ClusterKey> keys)

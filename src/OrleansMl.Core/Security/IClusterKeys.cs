@@ -9,6 +9,10 @@ public interface IClusterKeys
     /// <exception cref="UnavailableException">The database is not responding.</exception>
     Task<IReadOnlyList<ClusterKey>> ReadAsync(CancellationToken cancellationToken);
 
+    /// <summary>Reads the secret that signs prediction IDs, creating it if none exists. It is never rotated, because outcomes can arrive months later.</summary>
+    /// <exception cref="UnavailableException">The database is not responding.</exception>
+    Task<ReadOnlyMemory<byte>> ReadPredictionSecretAsync(CancellationToken cancellationToken);
+
     /// <summary>Adds a key after the newest that the caller knows.</summary>
     /// <returns>The new key's ID, or null if another silo added one first. Concurrent rotations thus collapse into one.</returns>
     /// <exception cref="UnavailableException">The database is not responding.</exception>

@@ -1,3 +1,4 @@
+using System.Net.Mime;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
@@ -23,8 +24,6 @@ internal sealed class InferenceService(
     RequestLimits limits
 )
 {
-    private const string Json = "application/json";
-
     /// <summary>Keeps a caller on one version of a split.</summary>
     public const string KeyHeader = "X-Request-Key";
 
@@ -279,7 +278,7 @@ internal sealed class InferenceService(
         {
             response.Release();
         }
-        context.Response.ContentType = Json;
+        context.Response.ContentType = MediaTypeNames.Application.Json;
         context.Response.ContentLength = json.Written.Length;
         await context.Response.BodyWriter.WriteAsync(json.Written, context.RequestAborted);
     }
@@ -414,7 +413,7 @@ internal sealed class InferenceService(
             responses.Add(JsonNode.Parse(json.Written.Span)!);
         }
 
-        context.Response.ContentType = Json;
+        context.Response.ContentType = MediaTypeNames.Application.Json;
         await context.Response.WriteAsync(
             RaggedInstances.Merge(groups, responses).ToJsonString(),
             context.RequestAborted
@@ -462,6 +461,7 @@ internal sealed class InferenceService(
         models.PredictAsync(
             route with
             {
+                Call = route.Call with { Grant = Caller.Of(context).Grant },
                 Served = context.Feature<ServedCall>(),
             },
             request,

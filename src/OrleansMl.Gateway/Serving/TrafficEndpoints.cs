@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Gateway.Serving;
 
@@ -125,11 +126,22 @@ internal static class TrafficEndpoints
         return moved;
     }
 
-    private static async Task<FeedbackResult> FeedbackAsync(string model, HttpContext context)
+    private static async Task<FeedbackResult> FeedbackAsync(
+        string model,
+        OutcomeAccess access,
+        HttpContext context
+    )
     {
         var request = await RequestBodies.ReadJsonAsync<FeedbackRequest>(context);
         var outcomes = request.Outcomes
             ?? throw RequestException.Invalid("outcomes: expected an array, got null.");
+        var caller = Caller.Of(context).Grant;
+        if (
+            await access.FindDenialAsync(caller, model, outcomes, context.RequestAborted) is
+            { } denial
+        )
+            throw RequestException.InsufficientScope(denial);
+
         var grain = await context.OfModelAsync<IModelTrafficGrain>(model);
         return await grain.FeedbackAsync(outcomes, context.RequestAborted);
     }

@@ -186,7 +186,13 @@ internal sealed class LearnerKeys(
         var request = new InferenceRequest { Inputs = read.Inputs };
         var terms = model.Terms.Read(request.Inputs, rows.Count);
         var stage = new CorrectionStage(model, view, terms, explain, warnings);
-        var route = await services.Models.RouteAsync(model.Call, cancellationToken);
+        var route = await services.Models.RouteAsync(
+            model.Call with
+            {
+                Grant = ChangeNotes.Grant,
+            },
+            cancellationToken
+        );
         route = services.Models.WithCorrection(route, entry.Spec.Version, stage);
         var response = await (
             run?.Invoke(route, request)

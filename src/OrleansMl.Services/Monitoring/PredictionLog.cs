@@ -113,7 +113,7 @@ internal sealed partial class PredictionLog(
             {
                 Served = retraining is null
                     ? null
-                    : new(route.Call, TensorCopy.Of(request.Inputs), retraining.Key),
+                    : new(route.Call, TensorCopy.Of(request.Inputs), retraining),
             }
         );
         if (_backlog.NeedsFlush && _failed.Count == 0)

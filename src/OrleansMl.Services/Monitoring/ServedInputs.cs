@@ -3,12 +3,18 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>Adds the served inputs to the predictions of a model with continuous training. Thread-safe.</summary>
-internal sealed class ServedInputs(ModelSignatures signatures, Suppressions? suppressions = null)
+internal sealed class ServedInputs(
+    ModelSignatures signatures,
+    OutcomeAccess access,
+    Suppressions? suppressions = null
+)
 {
     /// <summary>Returns a request's rows with their inputs, except those of erased people.</summary>
     public async ValueTask<IEnumerable<LoggedPrediction>> AddToAsync(
@@ -22,18 +28,36 @@ internal sealed class ServedInputs(ModelSignatures signatures, Suppressions? sup
         var erased = suppressions is null
             ? null
             : await suppressions.FindCachedAsync(version.Name, cancellationToken);
+        var (call, key) = (request.Call, request.Policy.Key);
+        if (key is not null && !access.TrustsKeys(call))
+            (call, key) = (await ForgetKeyAsync(request, version, cancellationToken), null);
+
         return rows.Zip(
-                ServedRows.Write(
-                    signature,
-                    request.Inputs.Read(),
-                    request.Call,
-                    request.Key,
-                    rows.Length
-                ),
+                ServedRows.Write(signature, request.Inputs.Read(), call, key, rows.Length),
                 (row, served) => row with { Inputs = served.Json, Key = served.Key }
             )
             .Where(row =>
                 erased is null || !JsonEraser.Concerns(erased, JsonElement.Parse(row.Inputs!))
             );
+    }
+
+    // The key may name somebody else's case, so the row must not claim it. The value stays if it also identifies the person whose data
+    // the row holds, because an erasure searches for it.
+    private async ValueTask<InferenceCall> ForgetKeyAsync(
+        ServedRequest request,
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
+    {
+        var (call, _, policy) = request;
+        var callers = await signatures.OfCallersAsync(version, cancellationToken);
+        return
+            policy.Keep.Contains(policy.Key)
+            || callers.Inputs.Any(input => (input.Column ?? input.Name) == policy.Key)
+            ? call
+            : call with
+            {
+                Kept = call.Kept?.Where(kept => kept.Column != policy.Key).ToList(),
+            };
     }
 }

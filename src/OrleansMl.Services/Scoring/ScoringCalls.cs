@@ -208,7 +208,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
             if (ids is not null)
                 route = route with
                 {
-                    Call = route.Call with { Reference = ids.Reference },
+                    Call = route.Call with { Reference = ids.Reference, Grant = ids.Grant },
                     Prediction = ids.Id,
                     AwaitsStorage = ids.AwaitsStorage,
                 };

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Traffic;
 
@@ -11,13 +12,14 @@ namespace OrleansMl.Services.Scoring;
 /// <param name="Reference">The reference by which the caller chose the version.</param>
 public sealed record TableIds(PredictionId Id, string Reference)
 {
-    public PredictionId Id { get; private init; } = TableQueries.Mark(Id);
+    /// <inheritdoc cref="Core.Serving.Prediction.InferenceCall.Grant"/>
+    public AccessGrant? Grant { get; init; }
 
     internal bool AwaitsStorage { get; private init; }
 
-    /// <summary>Returns the IDs from a later batch on.</summary>
+    /// <summary>Returns a job's IDs from a later batch on.</summary>
     /// <param name="offset">A number that no other batch of the table has.</param>
-    public TableIds Skip(long offset) => this with { Id = TableQueries.Mark(Id, offset) };
+    internal TableIds Skip(long offset) => this with { Id = TableQueries.Mark(Id, offset) };
 
     /// <summary>Returns a job's IDs, or null if it has none. Every attempt gets the same, so that a repeated chunk is stored once.</summary>
     internal static TableIds? Of(InferenceJobSnapshot job)
@@ -32,6 +34,6 @@ public sealed record TableIds(PredictionId Id, string Reference)
             job.SubmittedAt.ToUnixTimeMilliseconds(),
             KeyHash.Of(job.Id)
         );
-        return new(first, $"{version}") { AwaitsStorage = true };
+        return new(TableQueries.Mark(first), $"{version}") { AwaitsStorage = true };
     }
 }

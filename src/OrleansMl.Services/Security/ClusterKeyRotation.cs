@@ -25,6 +25,9 @@ public sealed class ClusterKeyRotation(
     /// <exception cref="UnavailableException">The database is unavailable; the local copy is unchanged.</exception>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
+        if (!ring.IsLoaded)
+            ring.PredictionSecret = await keys.ReadPredictionSecretAsync(cancellationToken);
+
         var read = await keys.ReadAsync(cancellationToken);
         ring.Apply(read);
         var now = time.GetUtcNow();

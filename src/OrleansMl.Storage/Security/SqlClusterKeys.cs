@@ -22,6 +22,25 @@ internal sealed class SqlClusterKeys(Database database, TimeProvider time) : ICl
         return await SelectAsync(cancellationToken);
     }
 
+    public async Task<ReadOnlyMemory<byte>> ReadPredictionSecretAsync(
+        CancellationToken cancellationToken
+    )
+    {
+        await database.RunAsync(
+            "create the secret of prediction IDs",
+            "INSERT INTO oml_prediction_secret (id, secret) VALUES (1, @secret) ON CONFLICT (id) DO NOTHING",
+            cancellationToken,
+            ("secret", Convert.ToBase64String(RandomNumberGenerator.GetBytes(SecretBytes)))
+        );
+        var secrets = await database.QueryAsync(
+            "read the secret of prediction IDs",
+            "SELECT secret FROM oml_prediction_secret",
+            row => Convert.FromBase64String(row.GetString(0)),
+            cancellationToken
+        );
+        return secrets[0];
+    }
+
     public async Task<string?> AddAsync(string newest, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(newest);

@@ -92,6 +92,10 @@ public sealed class SessionKeyTests
         public Task<IReadOnlyList<ClusterKey>> ReadAsync(CancellationToken cancellationToken) =>
             Task.FromResult(Secrets);
 
+        public Task<ReadOnlyMemory<byte>> ReadPredictionSecretAsync(
+            CancellationToken cancellationToken
+        ) => Task.FromResult(key.Secret);
+
         public Task<string?> AddAsync(string newest, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
 

@@ -2,8 +2,10 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Security;
@@ -169,6 +171,43 @@ public sealed class GrainCallGuardTests(SharedGuardedCluster shared)
 
         var model = await Hosted(cluster).GetGrain<IModelGrain>("m").GetAsync(Cancel);
         Assert.Empty(model!.Aliases);
+    }
+
+    [Fact]
+    public async Task A_predictors_token_reports_only_by_ids_that_some_silo_signed()
+    {
+        var cluster = shared.Cluster;
+        var traffic = cluster.Grains.GetGrain<IModelTrafficGrain>("reported");
+        var forged = new PredictionId(1, 1, 1, 1);
+
+        await RejectedAsync(Issue(cluster, AccessRole.Predictor), () =>
+            ReportAsync(new() { Key = "7" })
+        );
+        await RejectedAsync(Issue(cluster, AccessRole.Predictor), () =>
+            ReportAsync(new() { Prediction = forged })
+        );
+
+        // The model does not exist, which only a permitted call finds out.
+        await RequirePermittedAsync(AccessRole.Backend, new() { Key = "7" });
+        foreach (var silo in new[] { 0, 1 })
+            await RequirePermittedAsync(
+                AccessRole.Predictor,
+                new()
+                {
+                    Prediction = Of<PredictionIdSigner>(cluster, silo).Issue("reported", forged),
+                }
+            );
+
+        Task<FeedbackResult> ReportAsync(OutcomeReport outcome) =>
+            traffic.FeedbackAsync(new[] { outcome }, Cancel);
+
+        async Task RequirePermittedAsync(AccessRole role, OutcomeReport outcome)
+        {
+            var error = await Record.ExceptionAsync(() =>
+                WithAsync(Issue(cluster, role), () => ReportAsync(outcome))
+            );
+            Assert.True(error is NotFoundException or ConflictException, error?.Message);
+        }
     }
 
     [Fact]

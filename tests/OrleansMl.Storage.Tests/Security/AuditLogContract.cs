@@ -109,4 +109,21 @@ public abstract class AuditLogContract(DatabaseProvider? provider, PostgresServe
             read.Select(some => Convert.ToHexString(some.Single().Secret.Span)).Distinct()
         );
     }
+
+    [Fact]
+    public async Task Silos_share_one_prediction_secret_that_outlasts_their_keys()
+    {
+        var keys = Get<IClusterKeys>();
+        var read = await Task.WhenAll(
+            Enumerable.Range(0, 8).Select(_ => keys.ReadPredictionSecretAsync(Token))
+        );
+
+        var first = (await keys.ReadAsync(Token))[0].Id;
+        await keys.AddAsync(first, Token);
+        await keys.RemoveAsync(first, Token);
+
+        var later = (await keys.ReadPredictionSecretAsync(Token)).ToArray();
+        Assert.Equal(32, later.Length);
+        Assert.All(read, secret => Assert.Equal(later, secret.ToArray()));
+    }
 }

@@ -219,7 +219,7 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     [Fact]
     public async Task Late_and_corrected_outcomes_count_in_the_window_and_step_of_their_prediction()
     {
-        var id = $"{new PredictionId(1, 7, 0, CanarySteps.Mark(5, step: 1))}";
+        var id = $"{new PredictionId(1, 7, 0, CanarySteps.Mark(step: 1))}";
         var begin = Then.ToUnixTimeSeconds();
         var arrival = begin + (72 * Seconds);
         await AddAsync([.. Enumerable.Range(0, 4).Select(row => Predicted(id, row: row))]);

@@ -8,6 +8,7 @@ public sealed class MemoryClusterKeys(TimeProvider time) : IClusterKeys
 {
     private readonly Lock _gate = new();
     private readonly List<ClusterKey> _keys = [];
+    private readonly ReadOnlyMemory<byte> _predictionSecret = RandomNumberGenerator.GetBytes(32);
     private int _made;
 
     public Task<IReadOnlyList<ClusterKey>> ReadAsync(CancellationToken cancellationToken)
@@ -19,6 +20,10 @@ public sealed class MemoryClusterKeys(TimeProvider time) : IClusterKeys
             return Task.FromResult<IReadOnlyList<ClusterKey>>([.. _keys]);
         }
     }
+
+    public Task<ReadOnlyMemory<byte>> ReadPredictionSecretAsync(
+        CancellationToken cancellationToken
+    ) => Task.FromResult(_predictionSecret);
 
     public Task<string?> AddAsync(string newest, CancellationToken cancellationToken)
     {

@@ -70,7 +70,7 @@ public sealed record OutcomeReport
 
     /// <summary>
     /// The value of the request's column that continuous training names as its key, in place of <see cref="Prediction"/>. The outcome
-    /// belongs to the latest prediction with that value.
+    /// belongs to the latest prediction with that value. Both the prediction and the report need <see cref="Trust.Permission.Report"/>.
     /// </summary>
     [Id(10)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

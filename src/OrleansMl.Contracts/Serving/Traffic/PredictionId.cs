@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 /// <summary>
 /// Identifies a prediction made under a traffic policy, so that its outcome can be reported later. A prediction ID has the format
 /// <c>version-experiment-milliseconds-number</c>, with the last two parts in hexadecimal, for example
-/// <c>7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7</c>. A prediction ID is self-contained, so the server does not need to store it.
+/// <c>7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7</c>. The number is signed for the model, so an ID cannot be forged or guessed.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PredictionId")]

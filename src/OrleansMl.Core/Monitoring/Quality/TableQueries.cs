@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Serving.Traffic;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;
@@ -12,7 +13,7 @@ public static class TableQueries
     private const ulong Marker = 0x7AB1_E500_0000_0000;
     private const ulong UniqueBits = 0x0000_00FF_FFFF_FFFF;
 
-    /// <summary>Returns the ID of a table's batch.</summary>
+    /// <summary>Returns the ID of a job's batch. It is not signed, because a job's results are not private to one caller.</summary>
     /// <param name="offset">A number that no other batch of the table has.</param>
     public static PredictionId Mark(PredictionId id, long offset = 0) =>
         new(
@@ -54,5 +55,6 @@ public static class TableQueries
         outcomes.DistinctBy(outcome => outcome.Id).Count();
 
     private static bool IsOfTable(GroundTruthOutcome outcome) =>
-        PredictionId.TryParse(outcome.Id, null, out var id) && (id.Number & ~UniqueBits) == Marker;
+        PredictionId.TryParse(outcome.Id, null, out var id)
+        && ((id.Number & ~UniqueBits) == Marker || CanarySteps.IsOfTable(id));
 }

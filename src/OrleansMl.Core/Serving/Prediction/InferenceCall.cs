@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Prediction;
@@ -15,6 +16,9 @@ public readonly record struct InferenceCall(
 {
     /// <summary>Whether an application chose the version by its number, and would fail without it. The cluster's own calls also use numbers.</summary>
     public bool NamesVersion { get; init; }
+
+    /// <summary>The permissions of the caller; null for code in a silo.</summary>
+    public AccessGrant? Grant { get; init; }
 
     /// <summary>Whether the rows were joined with their features already, so that a missing feature value must stay missing.</summary>
     public bool IsJoined { get; init; }

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Operations;
@@ -20,6 +21,7 @@ internal sealed class PredictionStream(
     ModelPredictor models,
     ModelSignatures signatures,
     RequestLimits limits,
+    PredictionIdSigner signer,
     TimeProvider time
 )
 {
@@ -83,7 +85,6 @@ internal sealed class PredictionStream(
             : null;
 
         var output = context.Response.BodyWriter;
-        var ids = hasIds ? new TableIds(route.Prediction, route.Call.Reference) : null;
         await foreach (var (batch, wanted) in table.Read(inputs.Columns))
         {
             var joined = (await rowInputs.JoinAsync(batch.Columns, batch.Rows, aborted)).WithImages(
@@ -116,10 +117,9 @@ internal sealed class PredictionStream(
                     read,
                     // Unreadable photos at the start do not mean that the model does not fit the table.
                     context.Response.HasStarted || rowInputs.Mapping.ReadsImageFiles,
-                    ids,
+                    hasIds ? IssueId(route, context) : null,
                     aborted
                 );
-                ids = ids?.Skip(1);
                 var response = new InferenceResponse
                 {
                     Model = version.Name,
@@ -154,6 +154,15 @@ internal sealed class PredictionStream(
         sample.Rows.Length == 0
             ? 1
             : Math.Min(BatchRows, models.RowsPerExplanation(sample.Tensors, explain));
+
+    private TableIds IssueId(in InferenceRoute route, HttpContext context) =>
+        new(
+            signer.Issue(route.Version.Name, CanarySteps.MarkAsTable(route.Prediction)),
+            route.Call.Reference
+        )
+        {
+            Grant = Caller.Of(context).Grant,
+        };
 
     // The counts go into a header, because CSV has no place for them: this pass reads only keys and timestamps.
     private static async Task<FeatureJoinSummary?> SummarizeAsync(

@@ -1,6 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Grains.Serving.Traffic;
 
@@ -24,6 +26,15 @@ internal sealed partial class ModelTrafficGrain
         CancellationToken cancellationToken
     )
     {
+        var denial = await outcomeAccess.FindDenialAsync(
+            ChangeNotes.Grant,
+            Model,
+            outcomes,
+            cancellationToken
+        );
+        if (denial is not null)
+            throw new AccessRefusedException(denial);
+
         var current = await (_nextContext ??= ReadFeedbackContextAsync());
         var storing = current.StoreAsync(
             outcomes,

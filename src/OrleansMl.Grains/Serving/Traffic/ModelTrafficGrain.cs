@@ -14,6 +14,7 @@ using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Grains.Serving.Traffic;
 
@@ -29,6 +30,7 @@ internal sealed partial class ModelTrafficGrain(
     IFeedbackStore feedback,
     QualityJoin join,
     OutcomeRows outcomeRows,
+    OutcomeAccess outcomeAccess,
     QualityReader qualities,
     RoutePush push,
     RuleAudit audit,

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 
@@ -66,7 +67,11 @@ public sealed class InClusterPredictions(ModelPredictor models, ModelSignatures 
             );
 
         return models.RouteAsync(
-            call.Reference is [>= '0' and <= '9', ..] ? call with { NamesVersion = true } : call,
+            call with
+            {
+                NamesVersion = call.Reference is [>= '0' and <= '9', ..],
+                Grant = ChangeNotes.Grant,
+            },
             cancellationToken
         );
     }

@@ -165,7 +165,7 @@ public sealed class ModelPredictor(
             Call = route.Call with { Reference = reference },
             Correction = correction,
             Prediction = route.Snapshot.Traffic?.Governs(reference) is true
-                ? traffic.IssueId(route.Version.Version)
+                ? traffic.IssueId(route.Version)
                 : default,
         };
 

@@ -14,6 +14,7 @@ public sealed class TrafficRouter(
     TrafficCounters counters,
     ShadowQueue shadows,
     ITrafficRandom random,
+    PredictionIdSigner signer,
     TimeProvider time
 )
 {
@@ -30,7 +31,12 @@ public sealed class TrafficRouter(
             snapshot.Traffic is not null
             && model.RowClasses?.Resolve(call.Reference) is { } earlier
         )
-            return new(call, ModelRoutes.Resolve(model, call.Reference), snapshot, IssueId(earlier))
+            return new(
+                call,
+                ModelRoutes.Resolve(model, call.Reference),
+                snapshot,
+                IssueId(new(model.Name, earlier))
+            )
             {
                 IsForEarlierClass = true,
             };
@@ -39,22 +45,12 @@ public sealed class TrafficRouter(
         var version = plan.Choose(call.Key, random) is { } chosen
             ? new ModelVersionId(model.Name, chosen)
             : ModelRoutes.Resolve(model, call.Reference);
-        return new(
-            call,
-            version,
-            snapshot,
-            new PredictionId(
-                version.Version,
-                plan.Experiment,
-                time.GetUtcNow().ToUnixTimeMilliseconds(),
-                CanarySteps.Mark(random.NextBits(), plan.CanaryStep)
-            )
-        );
+        return new(call, version, snapshot, IssueId(version, plan.Experiment, plan.CanaryStep));
     }
 
     /// <summary>Issues the ID of a prediction whose version the traffic policy did not choose.</summary>
-    internal PredictionId IssueId(int version) =>
-        new(version, NoExperiment, time.GetUtcNow().ToUnixTimeMilliseconds(), random.NextBits());
+    internal PredictionId IssueId(ModelVersionId version) =>
+        IssueId(version, NoExperiment, canaryStep: null);
 
     /// <summary>Returns a start timestamp for <see cref="RecordSuccess"/>.</summary>
     public long Start() => time.GetTimestamp();
@@ -115,6 +111,17 @@ public sealed class TrafficRouter(
             return;
         counters.Arm(Stage(route, plan), route.Version.Version).RecordFailure();
     }
+
+    private PredictionId IssueId(ModelVersionId version, long experiment, int? canaryStep) =>
+        signer.Issue(
+            version.Name,
+            new(
+                version.Version,
+                experiment,
+                time.GetUtcNow().ToUnixTimeMilliseconds(),
+                CanarySteps.Mark(canaryStep)
+            )
+        );
 
     // A hung version must be detected even if all callers set a timeout, as this project's clients do. A timeout of at least one second, or
     // the policy's default if that is shorter, is therefore treated like none.

@@ -7,6 +7,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Routing;
@@ -25,7 +26,13 @@ public sealed class TrafficRouterTests
     public TrafficRouterTests()
     {
         _queue = new ShadowQueue(Options.Create(_options));
-        _router = new TrafficRouter(_counters, _queue, new TrafficRandom(5), _time);
+        _router = new TrafficRouter(
+            _counters,
+            _queue,
+            new TrafficRandom(5),
+            new(new(_time, Options.Create(new ClusterTokenOptions()))),
+            _time
+        );
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Traffic;
@@ -15,6 +16,7 @@ internal static class TrafficWorld
             new TrafficCounters(),
             new ShadowQueue(Options.Create(new TrafficOptions())),
             new TrafficRandom(1),
+            new(new(time, Options.Create(new ClusterTokenOptions()))),
             time
         );
 

@@ -6,6 +6,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Traffic;
@@ -38,6 +39,12 @@ internal sealed class RowModel : IVersionPredictor, IModelSource
             new TrafficCounters(),
             new ShadowQueue(Microsoft.Extensions.Options.Options.Create(new TrafficOptions())),
             new TrafficRandom(1),
+            new(
+                new(
+                    TimeProvider.System,
+                    Microsoft.Extensions.Options.Options.Create(new ClusterTokenOptions())
+                )
+            ),
             TimeProvider.System
         );
 

@@ -243,7 +243,7 @@ internal static class AccessTable
         POST /api/v1/models/{model}/feedback
         IModelTrafficGrain.FeedbackAsync
 
-        predictor trainer operator admin | own | all models
+        backend trainer operator admin | own | all models
         POST /api/v1/topics/{topic}/events
         ITopicGrain.PublishAsync
         POST /api/v1/topics/{topic}/groups/{group}/fetch

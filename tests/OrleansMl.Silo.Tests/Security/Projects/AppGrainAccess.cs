@@ -20,9 +20,11 @@ internal static class AppGrainAccess
 
         predictor trainer operator admin | own | all models
         POST /api/v1/topics/{topic}/learners/{learner}/predict
+        ILearnerGrain.PredictAsync
+
+        backend trainer operator admin | own | all models
         POST /api/v1/topics/{topic}/learners/{learner}/learn
         POST /api/v1/topics/{topic}/learners/{learner}/reset
-        ILearnerGrain.PredictAsync
         ILearnerGrain.LearnAsync
         ILearnerGrain.ResetAsync
 

@@ -93,7 +93,7 @@ def start(options: argparse.Namespace, logs: Path, cleanup: ExitStack) -> Setup:
     settings = SETTINGS | dict(setting.split("=", 1) for setting in options.set)
     cluster = Cluster((options.checkout or ROOT).resolve(), logs, options.silos, cleanup, settings)
     operator = Api(cluster.urls, cluster.key, logs / "operator.log", [])
-    key = operator.post("keys", {"name": "application", "roles": ["predictor"]})["secret"]
+    key = operator.post("keys", {"name": "application", "roles": ["backend"]})["secret"]
     application = Api(cluster.urls, key, logs / "application.log", [])
     return Setup(options, cluster, orleansml.Client(",".join(cluster.urls), cluster.key), operator, application)
 

@@ -30,7 +30,7 @@ IN_CYCLE = "in a cycle"
 
 @dataclass
 class Setup:
-    """What the replays share. `application` has only the role `predictor`."""
+    """What the replays share. `application` has only the role `backend`."""
 
     options: argparse.Namespace
     cluster: Cluster

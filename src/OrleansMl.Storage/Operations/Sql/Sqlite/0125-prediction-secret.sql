@@ -1,0 +1,5 @@
+-- The one secret that signs prediction IDs. Unlike the cluster's keys, it is never replaced, because outcomes can arrive months later.
+CREATE TABLE oml_prediction_secret (
+    id     INTEGER NOT NULL PRIMARY KEY,
+    secret TEXT NOT NULL
+);
