@@ -90,6 +90,9 @@ internal sealed class PrivateTrainer : TrainingAttempt
     /// <inheritdoc/>
     public override IReadOnlyList<Evaluation> Evaluate()
     {
+        if (!Model.Heads.All(PrivateMetrics.CanScore))
+            return [];
+
         // The scores are not reported as points: only an attempt whose result is accepted may reveal them.
         var scorer = new PrivateEvaluator(Network, Batcher, Config.EvaluationBatchSize);
         return

@@ -112,6 +112,8 @@ internal static class PrivacyPlanner
     )
     {
         var available = PrivateMetrics.ListNames(model.Heads).ToList();
+        var remedy =
+            available.Count > 0 ? $"use {string.Join(", ", available)}" : "remove the rule";
         foreach (var (i, text) in (config.Promotion?.When ?? []).Index())
         {
             if (!PromotionRule.TryParse(text, out var rule, out _))
@@ -137,7 +139,7 @@ internal static class PrivacyPlanner
                 reading.ReportKey(
                     "promotion",
                     $"when[{i}]",
-                    $"the metric '{missing}' is not computed with differential privacy; use {string.Join(", ", available)}."
+                    $"the metric '{missing}' is not computed with differential privacy; {remedy}."
                 );
         }
     }

@@ -27,12 +27,17 @@ public sealed class PrivateMetrics(IReadOnlyList<HeadPlan> heads)
         .. heads.Select(head => new double[HasTwoClasses(head) ? 4 : 2]),
     ];
 
+    /// <summary>Checks whether an output has metrics. A graph's own loss has no bound to which noise could be scaled.</summary>
+    public static bool CanScore(HeadPlan head) => head.Objective is null;
+
     /// <summary>Lists the names of the metrics that are available for a model.</summary>
     public static IEnumerable<string> ListNames(IReadOnlyList<HeadPlan> heads) =>
-        heads.SelectMany(head =>
-            Compute(head, [1, 1, 1, 1])
-                .Select(metric => MetricNames.Prefix(head.Name, heads.Count) + metric.Name)
-        );
+        heads
+            .Where(CanScore)
+            .SelectMany(head =>
+                Compute(head, [1, 1, 1, 1])
+                    .Select(metric => MetricNames.Prefix(head.Name, heads.Count) + metric.Name)
+            );
 
     /// <summary>Adds a row's predicted and actual class index.</summary>
     public void AddClass(int head, int predicted, int actual)

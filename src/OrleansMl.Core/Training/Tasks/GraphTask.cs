@@ -70,10 +70,5 @@ public abstract class GraphTask : TaskDescriptor
                 "output_features[0].type",
                 "this type trains an imported or deployed model; name one in start_from."
             );
-        if (dataset.Policy is not null)
-            reading.ReportKey(
-                "output_features[0].type",
-                $"'{dataset.Id.Name}' is private, and a graph's own loss has no bound with which it could be reported privately."
-            );
     }
 }

@@ -81,10 +81,10 @@ public abstract class TableTask : TaskDescriptor
                 "start_from",
                 $"expected a version of 'type: {Key}', but {start.Version} has another type."
             );
-        if (dataset.Policy is not null)
+        if (config.Privacy is not null)
             reading.ReportKey(
                 $"{Path}.type",
-                $"'{dataset.Id.Name}' is private, and 'type: {Key}' cannot be trained with differential privacy."
+                $"'type: {Key}' cannot be trained with differential privacy."
             );
     }
 
