@@ -1,5 +1,6 @@
 using CsCheck;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Tests.Training.Configuration;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -141,6 +142,17 @@ public sealed class TrainingPlannerPropertyTests
             .Concat((config.InputsExcept ?? []).Select(column => Manifests.Number(column)))
             .ToArray();
 
+        var dataset = Manifests.Of(config.Dataset.Name, 54_000, 6_000, columns);
+
+        // Such an example relies on the declarations of a private dataset's owner.
+        if (config.Privacy is { Columns.Count: 0 })
+            dataset = PrivacyPolicies.ToPublicView(
+                dataset,
+                PrivacyPolicies.Parse(
+                    "{ epsilon: 5, rows: 50000, columns: { another: { min: 0, max: 1 } } }"
+                )
+            );
+
         var plan = TrainingPlanner.Plan(
             // A warm start needs a version from a cluster.
             config with
@@ -148,7 +160,7 @@ public sealed class TrainingPlannerPropertyTests
                 StartFrom = null,
                 Rows = TrainingRowScope.All,
             },
-            Manifests.Of(config.Dataset.Name, 54_000, 6_000, columns)
+            dataset
         );
 
         if (plan.Model.Trees is not null)
