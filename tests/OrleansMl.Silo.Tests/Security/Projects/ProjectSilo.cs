@@ -26,6 +26,9 @@ public sealed class ProjectSilo : IAsyncLifetime
 
     private IHost _client = null!;
 
+    /// <summary>Further arguments of the silo's command line.</summary>
+    internal string[] Settings { get; init; } = [];
+
     internal InProcessSilo Silo { get; private set; } = null!;
 
     internal OrleansMlClient Admin { get; private set; } = null!;
@@ -48,6 +51,7 @@ public sealed class ProjectSilo : IAsyncLifetime
                 "0",
                 "--Code:Enabled",
                 "true",
+                .. Settings,
             ],
             Token,
             [],

@@ -1,0 +1,9 @@
+namespace OrleansMl.Silo.Tests.Security.Leaks;
+
+internal enum Protocol
+{
+    Http,
+    Console,
+    Grpc,
+    Grain,
+}
