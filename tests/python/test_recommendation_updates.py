@@ -58,6 +58,16 @@ def test_a_new_item_is_recommended_after_one_cycle_and_old_versions_are_pruned(s
     loop.publish(launch("new5"))
     assert loop.client.retrain(loop.name, continuous=True).champion == 6
 
+    # The topic and the datasets are the user's, even the one with a name that the loop could have given.
+    deleted = loop.client.delete("model", loop.name, force=True).resources
+    assert {each for each in deleted if each[0] not in ("model", "run", "task")} == {
+        ("flow", f"{loop.name}-retraining"),
+        ("feature-view", f"{loop.name}-history"),
+    }
+    assert loop.client.restore("model", loop.name).notes == []
+    eventually(lambda: "new5" in after_c1(loop))
+    loop.client.stop_retraining(loop.name)
+
 
 def test_the_schedule_starts_a_cycle_only_if_there_are_new_events(silo):
     idle, busy = (TopicLoop(silo, name) for name in ("loop-idle", "loop-busy"))

@@ -4,7 +4,6 @@ using OrleansMl.Console.ActionForms;
 using OrleansMl.Console.Deletion;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Deletion;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Services.Deletion;
@@ -121,7 +120,7 @@ internal static class RetentionForms
         async Task SaveAsync()
         {
             // The next sweep acts on the policy, so setting it is the deletion. The API's route denies and audits other callers.
-            if (DeletionAccess.May(context, Permission.Operate, scope))
+            if (DeletionAccess.MaySetRetention(context, scope))
                 Confirmations.Require(ConfirmationOf(context), (await PreviewAsync()).Confirmation);
 
             await ApiCalls.SendAsync<RetentionSetting>(

@@ -79,6 +79,9 @@ internal static class DeletionAccess
                 && Caller.Of(context).Grant.HasEverywhere(Permission.Administer)
             : May(context, Permission.Operate, resource);
 
+    public static bool MaySetRetention(HttpContext context, ResourceRef scope) =>
+        May(context, Permission.Operate, scope);
+
     private static bool IsInModelScope(Caller caller, ResourceRef resource) =>
         caller.Models.All
         || IsData(resource)

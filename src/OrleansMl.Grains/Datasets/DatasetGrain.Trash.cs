@@ -103,30 +103,20 @@ internal sealed partial class DatasetGrain : ITrashableGrain
         else if (version is null && state is { Versions: [], Trashed: [] })
         {
             // The version counter, the privacy budget and the protected columns must outlive the data.
-            await _state.CommitAsync(
-                state with
-                {
-                    Commands = [],
-                    Trashed = null,
-                    Expectations = null,
-                }
-            );
+            var purged = state with { Commands = [], Trashed = null, Expectations = null };
+            await _state.CommitAsync(purged);
         }
     }
 
     // Request logs, topic tables and continuous training prune their own versions, which later ones have superseded.
     private async Task PruneAsync(int? version, CancellationToken cancellationToken)
     {
+        var resource = new ResourceRef(DeletionKinds.Dataset, Name);
         if (
-            version is not null
-            && await catalog.IsPinnedAsync(
-                new(DeletionKinds.Dataset, $"{Name}@{version}"),
-                cancellationToken
-            )
+            version is { } number
+            && await catalog.IsPinnedAsync(resource.At(number), cancellationToken)
         )
-            throw new ConflictException(
-                $"Dataset version {Name}@{version} is pinned; nothing was deleted."
-            );
+            throw new ConflictException($"{Name}@{version} is pinned; nothing was deleted.");
 
         if (Holds.DeleteUnheld(_state.Current, version) is { } next)
             await _state.CommitAsync(next);

@@ -4,8 +4,10 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Grains.Training;
@@ -24,9 +26,11 @@ internal sealed class RunInputs(
 
     private IDatasetGrain Dataset => grains.GetGrain<IDatasetGrain>(spec.Dataset.Name);
 
-    /// <summary>Charges a new run to its dataset's privacy budget, if any, and checks that the dataset exists.</summary>
-    public async Task AdmitAsync(CancellationToken cancellationToken)
+    /// <summary>Charges a new run to its dataset's privacy budget, if any, and checks that the dataset exists and the model's name is free.</summary>
+    public async Task AdmitAsync(ICatalog catalog, CancellationToken cancellationToken)
     {
+        await TrashedModels.RequireFreeNameAsync(grains, catalog, spec.Model, cancellationToken);
+
         // The charge is durable before the run exists. A run's ID is never reused, so repeating it after a crash is safe.
         if (spec.DatasetPolicy is not null)
             await Dataset.ChargeAsync(CreateCharge(), cancellationToken);

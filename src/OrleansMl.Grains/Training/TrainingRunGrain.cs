@@ -213,13 +213,7 @@ internal sealed partial class TrainingRunGrain(
     {
         RequireUnusedId();
         RunSpecs.Check(Id, spec, _options.MaxConfigLength);
-        await TrashedModels.RequireFreeNameAsync(
-            GrainFactory,
-            Services.Catalog,
-            spec.Model,
-            cancellationToken
-        );
-        await InputsOf(spec).AdmitAsync(cancellationToken);
+        await InputsOf(spec).AdmitAsync(Services.Catalog, cancellationToken);
 
         await CommitAsync(
             new TrainingRunState

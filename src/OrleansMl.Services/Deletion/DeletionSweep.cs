@@ -168,7 +168,8 @@ internal sealed partial class DeletionSweep(
     )
     {
         // A pin, an alias, another policy or another part may have appeared while this call waited for its turn.
-        var (resource, setting) = (planned.Plan.Root, planned.Setting);
+        var resource = planned.Plan.Root;
+        var setting = planned.Setting;
         var scan = planner.BeginScan(cancellationToken);
         if (
             !(await scan.ReadAsync<RetentionSetting>(CatalogKinds.Retention)).Contains(setting)

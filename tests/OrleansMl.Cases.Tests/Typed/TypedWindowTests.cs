@@ -76,6 +76,19 @@ public sealed class TypedWindowTests(CasesSilo silo) : TypedTest(silo)
         );
         Assert.StartsWith("Order.At of row 0 is not set", error.Message);
 
+        var deleted = await Api.Deletion.DeleteAsync(
+            new("model", name),
+            new() { Force = true, Purge = true },
+            Cancel
+        );
+        Assert.Superset(
+            new HashSet<string> { "feature-view", "dataset", "topic" },
+            deleted
+                .Purged.Where(each => each.Name.StartsWith($"{name}-", StringComparison.Ordinal))
+                .Select(each => each.Kind)
+                .ToHashSet()
+        );
+
         async Task<int?> PredictAsync(Order order) =>
             (await model.PredictAsync(order, Cancel)).Value;
     }
