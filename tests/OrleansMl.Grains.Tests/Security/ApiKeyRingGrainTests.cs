@@ -170,6 +170,20 @@ public sealed class ApiKeyRingGrainTests
     }
 
     [Fact]
+    public async Task During_an_upgrade_no_key_gets_a_role_that_older_silos_cannot_read()
+    {
+        await using var cluster = await GrainCluster.StartAsync(services =>
+            services.AddSingleton<Core.Operations.IClusterUpgrade>(new FixedUpgrade(isOpen: true))
+        );
+
+        await Assert.ThrowsAsync<ConflictException>(() =>
+            Ring(cluster).CreateAsync(New("a", "s1") with { Roles = [AccessRole.Backend] }, Cancel)
+        );
+        await Ring(cluster)
+            .CreateAsync(New("a", "s1") with { Roles = [AccessRole.Trainer] }, Cancel);
+    }
+
+    [Fact]
     public async Task A_change_that_could_not_be_written_is_seen_by_no_silo()
     {
         await using var cluster = await GrainCluster.StartAsync();

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Code;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Traffic;
@@ -92,19 +91,11 @@ public sealed class OutcomeAccessTests
         AccessGrant.FromRoles("caller", [role], ModelPatterns.Any);
 
     private OutcomeAccess Create(bool isUpgrading) =>
-        new(new(ProjectTable.Empty), _signer, new Upgrade(isUpgrading));
+        new(new(ProjectTable.Empty), _signer, new FixedUpgrade(isUpgrading));
 
     private ValueTask<string?> DenyAsync(
         string role,
         OutcomeReport[] outcomes,
         bool isUpgrading = false
     ) => Create(isUpgrading).FindDenialAsync(Grant(role), "m", outcomes, Token);
-
-    private sealed class Upgrade(bool isOpen) : IClusterUpgrade
-    {
-        public Task<bool> IsOpenAsync(CancellationToken cancellationToken) =>
-            Task.FromResult(isOpen);
-
-        public Task FinishAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
 }
