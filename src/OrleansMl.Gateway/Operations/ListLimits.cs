@@ -19,6 +19,9 @@ internal static class ListLimits
     /// <summary>The most items of a list inside a row. A flat image of a million pixels fits.</summary>
     public const int MaxItemsInRow = 4_000_000;
 
+    // The default of Gateway:MaxInstances. No route takes more rows, and their cells are not counted.
+    private const int MaxRows = 10_000;
+
     // Every parser rejects deeper nesting where it begins.
     private const int MaxDepth = 128;
     private const int MaxNameBytes = 60;
@@ -34,6 +37,7 @@ internal static class ListLimits
         if (content is BodyContent.Opaque || json.Count((byte)',') < maxItems)
             return;
 
+        var maxRows = Math.Max(MaxRows, maxInstances);
         Span<Level> levels = stackalloc Level[MaxDepth];
         var depth = -1;
         var total = 0L;
@@ -52,6 +56,13 @@ internal static class ListLimits
                         return;
 
                     var parent = depth == 0 ? default : levels[depth - 1];
+                    if (
+                        content is BodyContent.Rows
+                        && parent is { IsList: true, IsInRow: false }
+                        && parent.Items > maxRows
+                    )
+                        throw TooLong(NameOf(json[parent.Name]), maxRows);
+
                     levels[depth] = new(
                         Name: parent.IsList ? parent.Name : text,
                         IsList: json[i] == '[',

@@ -28,9 +28,13 @@ internal sealed class ServedInputs(
         var erased = suppressions is null
             ? null
             : await suppressions.FindCachedAsync(version.Name, cancellationToken);
-        var (call, key) = (request.Call, request.Policy.Key);
+        var call = request.Call;
+        var key = request.Policy.Key;
         if (key is not null && !access.TrustsKeys(call))
-            (call, key) = (await ForgetKeyAsync(request, version, cancellationToken), null);
+        {
+            call = await ForgetKeyAsync(request, version, cancellationToken);
+            key = null;
+        }
 
         return rows.Zip(
                 ServedRows.Write(signature, request.Inputs.Read(), call, key, rows.Length),

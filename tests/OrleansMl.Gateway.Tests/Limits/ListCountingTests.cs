@@ -32,6 +32,8 @@ public sealed class ListCountingTests
     public void Rows_and_the_lists_inside_them_have_limits_too()
     {
         Assert.NotNull(Check($$"""{"instances":{{List(Max + 1)}}}""", BodyContent.Rows));
+        Assert.Null(Check(List(10_000, List(30)), BodyContent.Rows));
+        Assert.NotNull(Check(List(10_001, List(30)), BodyContent.Rows));
         Assert.NotNull(Check($"[{List(ListLimits.MaxItemsInRow + 1)}]", BodyContent.Rows));
     }
 

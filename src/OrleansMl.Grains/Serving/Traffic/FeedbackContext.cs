@@ -12,15 +12,22 @@ internal sealed record FeedbackContext(
     ServingPolicy Serving,
     TrafficPolicy Traffic,
     ModelTrafficState State,
-    int LatestVersion
+    int LatestVersion,
+    IFeedbackStore Feedback
 )
 {
+    public Task ForgetExpiredAsync(DateTimeOffset now, CancellationToken cancellationToken) =>
+        Feedback.ForgetAsync(
+            Model,
+            now - QualityPolicies.FeedbackPeriodOf(Serving),
+            cancellationToken
+        );
+
     public async Task<FeedbackResult> StoreAsync(
         IReadOnlyList<OutcomeReport> outcomes,
         QualityJoin join,
         OutcomeRows rows,
-        IFeedbackStore feedback,
-        DateTimeOffset now,
+        TimeProvider time,
         CancellationToken cancellationToken
     )
     {
@@ -32,7 +39,7 @@ internal sealed record FeedbackContext(
             Traffic,
             State.Experiment,
             LatestVersion,
-            now,
+            time.GetUtcNow(),
             CanaryTransitions.IsActive(State.Canary) ? State.Canary!.Step : null,
             QualityPolicies.FeedbackPeriodOf(Serving)
         );
@@ -59,12 +66,12 @@ internal sealed record FeedbackContext(
             await rows.CountUnknownAsync(Model, lost, cancellationToken);
 
         var counted =
-            entries.Count == 0 ? 0 : await feedback.RecordAsync(Model, entries, cancellationToken);
+            entries.Count == 0 ? 0 : await Feedback.RecordAsync(Model, entries, cancellationToken);
         List<FeedbackEntry> corrections = [.. entries.Where(entry => entry.IsCorrection)];
         var corrected =
             corrections.Count == 0
                 ? 0
-                : await feedback.CorrectAsync(Model, corrections, cancellationToken);
+                : await Feedback.CorrectAsync(Model, corrections, cancellationToken);
         return new FeedbackResult
         {
             Counted = counted,

@@ -1,8 +1,5 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Security;
 
 namespace OrleansMl.Grains.Serving.Traffic;
 
@@ -26,24 +23,10 @@ internal sealed partial class ModelTrafficGrain
         CancellationToken cancellationToken
     )
     {
-        var denial = await outcomeAccess.FindDenialAsync(
-            ChangeNotes.Grant,
-            Model,
-            outcomes,
-            cancellationToken
-        );
-        if (denial is not null)
-            throw new AccessRefusedException(denial);
+        await outcomeAccess.AuthorizeClientAsync(Model, outcomes, cancellationToken);
 
         var current = await (_nextContext ??= ReadFeedbackContextAsync());
-        var storing = current.StoreAsync(
-            outcomes,
-            join,
-            outcomeRows,
-            feedback,
-            time.GetUtcNow(),
-            cancellationToken
-        );
+        var storing = current.StoreAsync(outcomes, join, outcomeRows, time, cancellationToken);
         _storing.Add(storing);
         FeedbackResult result;
         try
@@ -67,11 +50,7 @@ internal sealed partial class ModelTrafficGrain
         if (now - _feedbackCleanedAt > FeedbackCleanupPeriod)
         {
             _feedbackCleanedAt = now;
-            await feedback.ForgetAsync(
-                Model,
-                now - QualityPolicies.FeedbackPeriodOf(current.Serving),
-                cancellationToken
-            );
+            await current.ForgetExpiredAsync(now, cancellationToken);
         }
         return result;
     }
@@ -89,7 +68,7 @@ internal sealed partial class ModelTrafficGrain
             );
 
         var model = await FindModelAsync(CancellationToken.None);
-        return new FeedbackContext(Model, serving.Policy, policy, state, model.LatestVersion);
+        return new(Model, serving.Policy, policy, state, model.LatestVersion, feedback);
     }
 
     private async Task EvaluateOutcomesAsync()

@@ -54,6 +54,21 @@ public sealed class OutcomeAccess(
         return null;
     }
 
+    /// <summary>Checks the outcomes of the current grain call, if an Orleans client made it.</summary>
+    /// <exception cref="AccessRefusedException">The client may not report one of them.</exception>
+    public async ValueTask AuthorizeClientAsync(
+        string model,
+        IReadOnlyList<OutcomeReport> outcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            await FindDenialAsync(ChangeNotes.Grant, model, outcomes, cancellationToken) is
+            { } denial
+        )
+            throw new AccessRefusedException(denial);
+    }
+
     private bool MayReportAny(AccessGrant? caller, string model) =>
         caller is null || policy.Allows(caller, Permission.Report, ResourceKind.Model, model);
 
