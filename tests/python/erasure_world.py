@@ -67,7 +67,7 @@ class World:
             x = self._unused.pop() + 0.5
             owner = {self.column: self.people[order % PEOPLE], "member": f"m{order % PEOPLE}"}
             y = round(x / 1e5 + self.rng.gauss(0, 1), 2)
-            self.cases.append({"order": order, **owner, "shop": self.rng.choice("ab"), "x": x, "y": y})
+            self.cases.append({"order": order, **owner, "shop": "ab"[order % 2], "x": x, "y": y})
         return pd.DataFrame(self.cases[-count:])
 
     def publish(self, topic, rows):

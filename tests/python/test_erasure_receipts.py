@@ -88,10 +88,14 @@ def test_the_persons_rows_are_gone_or_listed_and_all_others_are_unchanged(silo, 
     after = read_rows(world)
 
     listed = {(place["kind"], place["name"]) for place in receipt.raw["remaining"]}
+    faults = []
     for place, rows in before.items():
         left = after.get(place, [])
-        assert [row for row in left if not is_own(row)] == [row for row in rows if not is_own(row)], place
-        assert place in listed or not any(map(is_own, left)), f"{place} keeps a row that the receipt does not list"
+        if [row for row in left if not is_own(row)] != [row for row in rows if not is_own(row)]:
+            faults.append(f"{place} has lost or changed someone else's row")
+        if place not in listed and any(map(is_own, left)):
+            faults.append(f"{place} keeps a row of the person that the receipt does not list")
+    assert not faults, "\n".join(faults)
     assert {resource_of(world, name) for _, name in listed & before.keys()} <= world.doubtful, receipt.raw["remaining"]
     assert world.person not in json.dumps(receipt.raw)
     assert not (listed and receipt.complete)

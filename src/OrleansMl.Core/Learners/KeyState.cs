@@ -242,6 +242,7 @@ internal sealed class KeyState
             if (!positions.Contains((long)_recent[at]))
                 continue;
 
+            Detector?.Remove((long)_recent[at + 1], _recent[at + 2]);
             Array.Clear(_recent, at, Width);
             _recent[at] = RemovedPosition;
         }

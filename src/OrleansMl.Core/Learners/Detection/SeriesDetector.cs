@@ -76,6 +76,20 @@ public sealed class SeriesDetector
         return verdict;
     }
 
+    /// <summary>Removes one of the first events, which are stored as they came. Later ones cannot be told from what the model has learned.</summary>
+    public void Remove(long unixMilliseconds, double value)
+    {
+        // A counter stores the increase.
+        var index = Array.FindIndex(_stored, stored =>
+            stored.Time == unixMilliseconds && (_counter is not null || stored.Value == value)
+        );
+        if (index < 0 || index >= Events)
+            return;
+
+        _stored = [.. _stored[..index], .. _stored[(index + 1)..]];
+        Events--;
+    }
+
     /// <summary>Returns the verdict that <see cref="Observe"/> would, without learning. Without a value, the score is 0.</summary>
     public Verdict Score(long unixMilliseconds, double? value, DetectorRules rules)
     {

@@ -221,7 +221,7 @@ public sealed class SourceImport(
             Sync = position is null
                 ? null
                 : SourceEraser.Redact(
-                    erased,
+                    erased?.Everywhere,
                     await StoreAsync(
                         import.Dataset,
                         plan,
