@@ -47,6 +47,17 @@ public static class KeyErasure
         return key.ToBytes();
     }
 
+    /// <summary>Returns a range's state without its first events, which it holds without their keys; null if it has none.</summary>
+    public static string? RemoveFirstEvents(string rangeState)
+    {
+        var range = RangeState.Parse(rangeState);
+        if (range.Unchecked is null or [])
+            return null;
+
+        range.Unchecked = null;
+        return range.ToJson();
+    }
+
     // A key does not show whether its events held it as a string or as a number.
     private static bool IdentifiesValue(ErasedValues values, string key, string field) =>
         values.Identifies(key, field, [])

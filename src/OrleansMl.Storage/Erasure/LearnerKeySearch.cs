@@ -1,3 +1,4 @@
+using System.Data.Common;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Learners;
@@ -91,6 +92,12 @@ internal sealed class LearnerKeySearch(Database database, string topic)
                 {
                     // An owner that has loaded one of these keys would store its samples again.
                     await connection.RunAsync(EndSessions, token, ("topic", topic));
+                    foreach (
+                        var range in batch
+                            .Select(each => (each.Key.Learner, each.Key.Partition))
+                            .Distinct()
+                    )
+                        await RemoveFirstEventsAsync(connection, range, token);
                     foreach (var (key, isErased) in batch)
                     {
                         (string, object?)[] at =
@@ -131,6 +138,35 @@ internal sealed class LearnerKeySearch(Database database, string topic)
                 cancellationToken
             );
         await ReloadAsync(cancellationToken);
+    }
+
+    private async Task RemoveFirstEventsAsync(
+        DbConnection connection,
+        (string Learner, int Partition) range,
+        CancellationToken cancellationToken
+    )
+    {
+        const string AtRange = "topic = @topic AND grp = @grp AND part = @part";
+        (string, object?)[] at =
+        [
+            ("topic", topic),
+            ("grp", range.Learner),
+            ("part", range.Partition),
+        ];
+        if (
+            await connection.ScalarAsync(
+                $"SELECT state FROM oml_learner_range WHERE {AtRange}",
+                cancellationToken,
+                at
+            )
+                is string state
+            && KeyErasure.RemoveFirstEvents(state) is { } rest
+        )
+            await connection.RunAsync(
+                $"UPDATE oml_learner_range SET state = @state WHERE {AtRange}",
+                cancellationToken,
+                [.. at, ("state", rest)]
+            );
     }
 
     // Ends the sessions. The new revision makes the owners discard their memory within one renewal of their leases.

@@ -27,7 +27,7 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
         {
             "oml_artifact_chunk" or "oml_erasure" or "oml_event" or "oml_evaluation_record" => null,
             "oml_learner_key" => null,
-            // Its state holds only sums over all keys.
+            // Its state holds sums over all keys, and first events that are erased with the keys.
             "oml_learner_range" => new("topic") { Searched = "grp" },
             // Offsets and sizes are not data, but could equal an erased number.
             "oml_artifact_part" => new("CAST(NULL AS text)") { Searched = "artifact, part" },
