@@ -70,7 +70,8 @@ internal sealed class TableSearch(Database database, Func<string?, ErasedValues?
 
         for (var i = 1; i < row.FieldCount; i++)
         {
-            var (column, cell) = (row.GetName(i), row.GetValue(i));
+            var column = row.GetName(i);
+            var cell = row.GetValue(i);
             if (rule.Skipped.Contains(column) || !Contains(values.Everywhere, cell))
                 continue;
 

@@ -76,7 +76,8 @@ public sealed class RowLinks(
         foreach (var (digest, events) in _checked)
             links[digest] = events;
         _hasNewKeys |= _found.Count > 0;
-        (_checked, _found) = (_found, []);
+        _checked = _found;
+        _found = [];
         return isChanged;
     }
 
