@@ -36,7 +36,7 @@ internal static class ModelAliasCommand
         );
         var resume = command.Option<bool>(
             "--resume",
-            "Let automatic promotions go on. Otherwise a move to an earlier version suspends them."
+            "Resume automatic promotions, or keep them on. Otherwise a move to an earlier version suspends them."
         );
         var dryRun = EffectText.AddDryRun(command);
         command.Examples(

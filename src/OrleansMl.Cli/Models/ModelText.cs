@@ -1,7 +1,7 @@
 using OrleansMl.Cli.Effects;
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Serving.Batching;
 
 namespace OrleansMl.Cli.Models;

@@ -33,7 +33,7 @@ public sealed record AliasMove
     public string By { get; init; } = "";
 
     /// <summary>
-    /// Whether automatic promotions to the alias go on after this move. Otherwise a move to an earlier version suspends them, and they stay
+    /// Whether automatic promotions to the alias continue after this move. Otherwise a move to an earlier version suspends them, and they stay
     /// suspended until the alias is removed or gets the undone version or a newer one.
     /// </summary>
     [Id(6)]

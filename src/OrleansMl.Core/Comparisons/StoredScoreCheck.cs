@@ -176,7 +176,8 @@ public sealed record StoredScoreCheck(
             return null;
 
         var reference = metric.LossIn(served.Metrics);
-        var (first, second) = (MarginOf(own, metric), MarginOf(served, metric));
+        var first = MarginOf(own, metric);
+        var second = MarginOf(served, metric);
         var comparison = LossComparison.OfMargin(
             reference - metric.LossIn(own.Metrics),
             Rescored is null ? double.Hypot(first, second) : Math.Max(first, second),

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Serving.Rollout;

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 

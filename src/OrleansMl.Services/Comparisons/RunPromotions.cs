@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Comparisons;
 
 namespace OrleansMl.Services.Publishing;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Federated.Packaging;
-using OrleansMl.Core.Models;
 
 namespace OrleansMl.Services.Publishing;
 

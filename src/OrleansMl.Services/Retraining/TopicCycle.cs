@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Retraining;

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Measurements;
@@ -244,7 +243,7 @@ public sealed record FederatedDocument : IUsesResources
                 {
                     Alias = promotion.Alias,
                     When = promotion.When,
-                    SkipsComparison = promotion.If is PromotionRequirement.Any,
+                    SkipsComparison = promotion.If is "any",
                 }
                 : null,
             Durability = content.Durability,

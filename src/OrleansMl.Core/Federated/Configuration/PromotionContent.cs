@@ -1,5 +1,4 @@
 using OrleansMl.Contracts.Documents;
-using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Federated.Configuration;
@@ -20,5 +19,5 @@ internal sealed record PromotionContent
         "The comparison that the version must pass besides the rules. With 'no_regression', it must not be clearly worse than the version that it replaces. With 'any', the rules decide alone."
     )]
     [Words("no_regression", "any")]
-    public PromotionRequirement If { get; init; } = PromotionRequirement.NoRegression;
+    public string If { get; init; } = "no_regression";
 }

@@ -1,6 +1,5 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
-using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Training.Configuration;
@@ -29,10 +28,9 @@ public sealed record PromotionConfig
         "The comparison that the version must pass besides the rules. With 'no_regression', it must not be clearly worse than the version that it replaces. With 'any', the rules decide alone."
     )]
     [Words("no_regression", "any")]
-    public PromotionRequirement If { get; init; } = PromotionRequirement.NoRegression;
+    public string If { get; init; } = "no_regression";
 
     /// <summary>Checks whether a training configuration has turned the comparison off.</summary>
     public static bool SkipsComparison(string yaml) =>
-        TrainingConfigParser.TryParse(yaml, out var config, out _)
-        && config.Promotion?.If is PromotionRequirement.Any;
+        TrainingConfigParser.TryParse(yaml, out var config, out _) && config.Promotion?.If is "any";
 }

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Registry;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Security;

@@ -140,6 +140,12 @@ internal static class CanaryTransitions
         return (changed, kind);
     }
 
+    public static string Describe(CanaryStatus from, CanaryStatus to, string reason) =>
+        $"{Describe(from)} -> {Describe(to)}: {reason}";
+
+    private static string Describe(CanaryStatus status) =>
+        $"{status.Phase} with {status.Share:P1} on version {status.Candidate}";
+
     private static string ExplainNoActiveCanary(string model, ModelTrafficState state) =>
         state switch
         {

@@ -3,7 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Grains.Operations;
@@ -34,11 +34,8 @@ internal sealed partial class ModelTrafficGrain
             return Analysis.Snapshot();
 
         var move = CanaryTransitions.ToMove(Model, state, command);
-        new ServingGate(await FindModelAsync(cancellationToken)).Require(
-            command,
-            state.Canary!,
-            state.Experiment
-        );
+        var gate = new ServingGate(await FindModelAsync(cancellationToken));
+        gate.Require(command, state.Canary!, state.Experiment);
         await ApplyAsync(
             move,
             command.Reason.Length == 0 ? "requested manually" : command.Reason,
@@ -135,7 +132,7 @@ internal sealed partial class ModelTrafficGrain
             move == CanaryMove.Advance
                 ? $"version {status.Candidate} receives {next.Share:P1} of requests: {reason}"
                 : $"version {status.Candidate}: {reason}";
-        var detail = $"{Describe(status)} -> {Describe(next)}: {reason}";
+        var detail = CanaryTransitions.Describe(status, next, reason);
         ChangeNotes.Add(detail);
 
         var auditEntry = commandId is null
@@ -264,9 +261,6 @@ internal sealed partial class ModelTrafficGrain
             LogUnrecorded(auditEntry.Request, error);
         }
     }
-
-    private static string Describe(CanaryStatus status) =>
-        $"{status.Phase} with {status.Share:P1} on version {status.Candidate}";
 
     [LoggerMessage(LogLevel.Error, "The audit log could not record the outcome of {Change}.")]
     private partial void LogUnrecorded(string change, Exception error);

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Routing;
 

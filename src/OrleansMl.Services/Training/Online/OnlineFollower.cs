@@ -2,8 +2,8 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Models;
 
 namespace OrleansMl.Services.Training.Online;
 

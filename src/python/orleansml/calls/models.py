@@ -197,7 +197,7 @@ class ModelCalls(TaskCalls):
         """Points an alias at a version, such as `churn@3`. The champion serves requests that name no version.
 
         With `expected`, it raises `ConflictError` unless the alias still points to that version (0: to none).
-        A move to an earlier version suspends automatic promotions; `resume=True` lets them go on.
+        A move to an earlier version suspends automatic promotions; `resume=True` resumes them.
         """
         version = self.get_model(_versioned(model))
         keys = given(version=version.version, reason=reason, expected=expected, resume=resume or None)

@@ -1,9 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Models;
 
-namespace OrleansMl.Core.Models;
+namespace OrleansMl.Core.Comparisons;
 
 /// <summary>
 /// Decides whether a version may take a model's requests. Approval, and the state that the caller saw, bind every path. A person's rollback

@@ -2,9 +2,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Comparisons;
 
-namespace OrleansMl.Core.Tests.Models;
+namespace OrleansMl.Core.Tests.Comparisons;
 
 public sealed class ServingGateTests
 {
