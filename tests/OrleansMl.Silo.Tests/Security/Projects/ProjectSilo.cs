@@ -50,7 +50,7 @@ public sealed class ProjectSilo : IAsyncLifetime
                 "--Silo:GatewayPort",
                 "0",
                 "--Code:Launcher=None",
-"--Code:Enabled",
+                "--Code:Enabled",
                 "true",
                 .. Settings,
             ],
