@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Search;
 
 namespace OrleansMl.Cli.Search;
@@ -216,7 +217,22 @@ internal static class AutoCommand
         if (savePath is not null)
             await File.WriteAllTextAsync(savePath, state.Configuration, session.Stopping);
         if (!session.Json)
-            PrintResult(session, dataset, state, version.ToString(), savePath);
+        {
+            var model = await session.Client.Models.GetAsync(version.Name, session.Stopping);
+            var served = model.Aliases.GetValueOrDefault(
+                PromotionPolicy.ChampionAlias,
+                version.Version
+            );
+            PrintResult(
+                session,
+                dataset,
+                state,
+                served == version.Version
+                    ? $"{version} is being served"
+                    : $"{version.Name}@{served} is still being served, not {version}",
+                savePath
+            );
+        }
         return ExitCodes.Done;
     }
 
@@ -233,7 +249,7 @@ internal static class AutoCommand
         CliSession session,
         DatasetManifest dataset,
         SearchState state,
-        string version,
+        string serving,
         string? saved
     )
     {
@@ -256,9 +272,7 @@ internal static class AutoCommand
             ? $"--row {images.Name}=@photo.jpg"
             : "--file rows.csv";
         session.Line("");
-        session.Line(
-            $"{version} is being served. Get predictions with: oml predict {state.Model} {rows}"
-        );
+        session.Line($"{serving}. Get predictions with: oml predict {state.Model} {rows}");
     }
 
     private static long SecondsOf(string budget) =>

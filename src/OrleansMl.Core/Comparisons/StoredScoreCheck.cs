@@ -26,6 +26,10 @@ public sealed record StoredScoreCheck(
     // A weak model beats its baseline on some samples and not on others, but keeps most of its lead.
     private const double KeptFractionOfLead = 0.5;
 
+    // On a few dozen test rows, not even a good model is significantly better than its baseline, and leads vary more.
+    private const double UnprovenLead = 0.1;
+    private const double KeptFractionOfUnprovenLead = 0.25;
+
     private static readonly string[] HeldOutSplits = ["test", "cross_validation", "validation"];
 
     // No honest model reaches the scores of one that has these warnings.
@@ -116,6 +120,21 @@ public sealed record StoredScoreCheck(
     private static double LeadOf(Evaluation scores, MetricInfo metric) =>
         1 - (metric.LossIn(scores.Metrics) / metric.LossIn(scores.Baseline));
 
+    /// <summary>Returns a version's lead over all its held-out rows; NaN without a baseline.</summary>
+    private static double LeadOf(ModelVersionSnapshot version, MetricInfo metric)
+    {
+        var splits = version
+            .Evaluations.Where(each =>
+                HeldOutSplits.Contains(each.Split) && double.IsFinite(LeadOf(each, metric))
+            )
+            .ToList();
+        return 1
+            - (
+                splits.Sum(each => each.Examples * metric.LossIn(each.Metrics))
+                / splits.Sum(each => each.Examples * metric.LossIn(each.Baseline))
+            );
+    }
+
     // A federated job's central evaluation has no intervals, so the number of rows gives a rough one.
     private static double MarginOf(Evaluation scores, MetricInfo metric)
     {
@@ -138,16 +157,22 @@ public sealed record StoredScoreCheck(
         MetricInfo metric
     )
     {
-        if (
-            own.BeatsBaseline.GetValueOrDefault(output, true)
-            || !served.BeatsBaseline.GetValueOrDefault(output)
-        )
+        if (own.BeatsBaseline.GetValueOrDefault(output, true))
             return null;
 
         var lead = LeadOf(own, metric);
-        var fails = IsScoredOnOneBatch(Candidate)
-            ? own.Examples >= RegressionLimit.ManyRows && lead <= 0
-            : !(lead >= KeptFractionOfLead * LeadOf(served, metric));
+        var fails = (
+            served.BeatsBaseline.GetValueOrDefault(output),
+            IsScoredOnOneBatch(Candidate)
+        ) switch
+        {
+            (true, true) => own.Examples >= RegressionLimit.ManyRows && lead <= 0,
+            (true, false) => !(lead >= KeptFractionOfLead * LeadOf(served, metric)),
+            (false, false) => Rescored is null
+                && LeadOf(Served, metric) is >= UnprovenLead and var before
+                && LeadOf(Candidate, metric) < KeptFractionOfUnprovenLead * before,
+            _ => false,
+        };
         return fails
             ? $"unlike version {Served.Id.Version}, it is not clearly better than a baseline that ignores the inputs"
             : null;

@@ -38,6 +38,26 @@ public sealed class StoredScoreCheckTests
         Assert.Equal(isWorse, Objects(candidate, Scores("rmse", 9, 10)));
     }
 
+    [Theory]
+    [InlineData(8.6, 11.8, true)]
+    [InlineData(8.6, 9.9, true)]
+    [InlineData(8.6, 9.3, false)]
+    [InlineData(9.8, 10.3, false)]
+    public void A_useless_version_does_not_replace_one_whose_lead_few_rows_cannot_prove(
+        double served,
+        double error,
+        bool isWorse
+    )
+    {
+        Assert.Equal(isWorse, Objects(Unproven(error), Unproven(served)));
+
+        static Evaluation Unproven(double rmse) =>
+            Scores("rmse", rmse, 10, rows: 30) with
+            {
+                BeatsBaseline = new Dictionary<string, bool> { ["y"] = false },
+            };
+    }
+
     [Fact]
     public void Scores_on_the_same_rows_replace_the_stored_ones()
     {
