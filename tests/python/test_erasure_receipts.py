@@ -149,6 +149,28 @@ def test_the_key_of_an_erased_row_leads_to_its_outcome_and_to_the_versions_that_
     assert client.apply_erasure(record).remaining.empty
 
 
+def test_purchases_under_the_persons_other_identifier_keep_the_receipt_incomplete(silo):
+    client = orleansml.Client(silo.url, silo.key)
+    call(silo, "POST", "projects", {"name": "users"})
+    users = [f"u{i}" for i in range(40)]
+    customers = pd.DataFrame({"user": users, "email": [f"{user}@example.org" for user in users]})
+    client.import_dataset("users.customers", customers)
+    bought = [(user, f"i{(i % 4) * 6 + (i + n) % 6}") for n in range(5) for i, user in enumerate(users)]
+    client.import_dataset("users.purchases", pd.DataFrame(bought, columns=["user", "item"]))
+    output = {"name": "item", "type": "recommendation", "user": "user"}
+    client.train({"model": "users.shop", "dataset": "users.purchases", "output_features": [output]}, progress=False)
+
+    receipt = client.erase("email", "u7@example.org", project="users")
+
+    assert not receipt.complete
+    (place,) = receipt.raw["remaining"]
+    assert (place["name"], place["detail"][:6]) == ("users.purchases@1", "5 rows")
+
+    client.erase("user", "u7", project="users")
+    (record,) = [each for each in client.list_erasures() if each["id"] == receipt.id]
+    assert client.apply_erasure(record).complete
+
+
 def test_one_receipt_proves_a_request_however_often_it_is_applied(silo):
     client = orleansml.Client(silo.url, silo.key)
     call(silo, "POST", "projects", {"name": "once"})

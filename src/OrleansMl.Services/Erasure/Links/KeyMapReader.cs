@@ -6,8 +6,10 @@ using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Erasure.Links;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Tasks.Recommendations;
 using OrleansMl.Services.Erasure.Datasets;
 using OrleansMl.Services.Features;
 
@@ -18,6 +20,7 @@ internal sealed class KeyMapReader(
     IDatabaseSearch database,
     IOutcomeRowStore retraining,
     IGrainFactory grains,
+    IProjects projects,
     TimeProvider time
 )
 {
@@ -37,7 +40,12 @@ internal sealed class KeyMapReader(
         var consumers = await database.ListConsumersAsync(cancellationToken);
         await AddTopicsAsync(map, consumers, cancellationToken);
         await AddModelsAsync(attempt, map, consumers, cancellationToken);
-        await AddViewsAsync(attempt, map, cancellationToken);
+        var views = (
+            await grains.GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key).GetAsync()
+        ).Views.ToDictionary(view => view.Id);
+        await AddViewsAsync(attempt, map, views, cancellationToken);
+        foreach (var view in views.Values.Where(view => attempt.Includes(view.Name)))
+            await AddUsersAsync(attempt, map, view, cancellationToken);
         return map;
     }
 
@@ -148,12 +156,10 @@ internal sealed class KeyMapReader(
     private async Task AddViewsAsync(
         ErasureAttempt attempt,
         KeyMap map,
+        Dictionary<string, PublishedView> views,
         CancellationToken cancellationToken
     )
     {
-        var views = (
-            await grains.GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key).GetAsync()
-        ).Views.ToDictionary(view => view.Id);
         var joined = map
             .Versions.Values.SelectMany(version => version.Schema.Select(column => column.Feature))
             .Concat(
@@ -184,5 +190,53 @@ internal sealed class KeyMapReader(
             if (view.Topic is { } topic)
                 map.AddToTopic(topic, key);
         }
+    }
+
+    /// <summary>
+    /// A recommender's user column names people too. Where it stands next to a named column, it leads to the person's rows in the
+    /// project's other tables. Those are only listed, because the cluster has not connected these tables.
+    /// </summary>
+    private async Task AddUsersAsync(
+        ErasureAttempt attempt,
+        KeyMap map,
+        PublishedView view,
+        CancellationToken cancellationToken
+    )
+    {
+        var definition = await grains
+            .GetGrain<IFeatureViewGrain>(view.Name)
+            .GetAsync(view.Version, cancellationToken);
+        if (
+            definition is not { Keys: [var user] }
+            || attempt.Values.Names(user)
+            || !definition.Features.Any(feature => feature.Name == RecommendationPlan.HistoryInput)
+        )
+            return;
+
+        var project = projects.OwnerOf(view.Name);
+        var scope = $"users by {user} in {project}";
+        foreach (
+            var version in map.Versions.Values.Where(each =>
+                projects.OwnerOf(each.Id.Name) == project
+            )
+        )
+        {
+            if (
+                version.Schema.FirstOrDefault(column =>
+                    ColumnNameComparer.Instance.Equals(column.Name, user)
+                ) is
+                { } column
+            )
+                map.AddToDataset(
+                    version.Id.Name,
+                    new(
+                        scope,
+                        map.IsNamed(version.Schema) ? KeyRole.Source : KeyRole.Joined,
+                        column.Name
+                    )
+                );
+        }
+        if (view.Topic is { } topic)
+            map.AddToTopic(topic, new(scope, KeyRole.Joined, user));
     }
 }

@@ -30,7 +30,7 @@ internal readonly record struct RowDoubts(long Doubtful, long Unreachable)
             attempt.ReportDoubt(
                 kind,
                 name,
-                $"{Plurals.Count(Unreachable, noun)} without {string.Join(" or ", attempt.Record.Columns)}, and no stored row says whose they are; add their cases to the source table, erase the person's by their key, or delete them all"
+                $"{Plurals.Count(Unreachable, noun)} without {string.Join(" or ", attempt.Record.Columns)}, and no stored row says whose they are; append their cases to the model's training dataset, or erase the person's by their key. If none can be the person's, as with anonymous requests, declare them unrelated"
             );
     }
 }
