@@ -17,6 +17,10 @@ public sealed record PrivacyCharge
     [Id(2)]
     public required long Rounds { get; init; }
 
+    /// <summary>The probability that a device loses the amplification of <see cref="Rate"/>. It is always 0, because none is claimed.</summary>
+    [Id(3)]
+    public double UnamplifiedProbability { get; init; }
+
     /// <summary>
     /// For rounds with correlated noise, one device's largest influence on all of them together, as a multiple of the clipping norm. Null
     /// for rounds with independent noise.

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Serving.Traffic;
 using static System.FormattableString;
 
 namespace OrleansMl.Services.Monitoring;
@@ -15,6 +16,7 @@ internal sealed partial class QualityJoin(
     OutcomeRows rows,
     IQualityStore store,
     QualityReader reader,
+    PredictionIdSigner signer,
     IGrainFactory grains,
     TimeProvider time,
     ILogger<QualityJoin> logger
@@ -110,9 +112,11 @@ internal sealed partial class QualityJoin(
                     status is not (JoinStatus.Unknown or JoinStatus.WithoutInputs)
                 ),
             Warning = problems.Find(problem => problem is not null)
-                ?? TableQueries.FindScattered(usable)
+                ?? TableQueries.FindScattered(usable, IsSigned)
                 ?? (statuses.Contains(JoinStatus.WithoutInputs) ? WithoutInputs : null),
         };
+
+        bool IsSigned(PredictionId id) => signer.IsGenuine(model, id);
 
         string? FindProblem(GroundTruthOutcome outcome)
         {
@@ -125,7 +129,7 @@ internal sealed partial class QualityJoin(
             if (serving.Watch?.Quality is null && PredictionId.Parse(outcome.Id).Experiment == 0)
                 return "Predictions outside the traffic experiment are stored only with a watch.quality section.";
             return tasks.TryGetValue(outcome.Version, out var task)
-                ? (outcome.IsUnobservable ? null : task.Check(outcome))
+                ? (outcome.IsUnobservable ? null : task.Check(outcome, IsSigned))
                 : Invariant($"Version {outcome.Version} was deleted.");
         }
     }

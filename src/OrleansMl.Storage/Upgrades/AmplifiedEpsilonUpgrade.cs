@@ -61,6 +61,15 @@ internal static class AmplifiedEpsilonUpgrade
                 spent.Charges,
                 spent.Delta
             ),
-            Charges = [.. spent.Charges.Select(charge => charge with { Rate = 1 })],
+            Charges =
+            [
+                .. spent.Charges.Select(charge =>
+                    charge with
+                    {
+                        Rate = 1,
+                        UnamplifiedProbability = 0,
+                    }
+                ),
+            ],
         };
 }

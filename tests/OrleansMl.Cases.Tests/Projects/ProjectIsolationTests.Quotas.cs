@@ -37,6 +37,8 @@ public sealed partial class ProjectIsolationTests
         );
 
         await silo.Root.SucceedAsync("DELETE datasets/small.first");
+        Assert.Equal(bytes, await GetStoredBytesAsync());
+        (await silo.Root.OmlAsync("trash purge dataset small.first")).Done();
         Assert.Equal(0, await GetStoredBytesAsync());
         (await silo.Root.OmlAsync($"dataset import small.second {silo.Carriers}")).Done();
 

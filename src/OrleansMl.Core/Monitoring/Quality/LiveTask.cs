@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Evaluators;
@@ -74,7 +75,7 @@ public sealed class LiveTask(ModelVersionSnapshot version)
     }
 
     /// <summary>Returns why ground truth is of the wrong kind, or null.</summary>
-    public string? Check(GroundTruthOutcome outcome)
+    public string? Check(GroundTruthOutcome outcome, Func<PredictionId, bool> isSigned)
     {
         var truth = new GroundTruth(outcome.Label, outcome.Actual);
         if (
@@ -89,7 +90,9 @@ public sealed class LiveTask(ModelVersionSnapshot version)
             Evaluator is ClassificationEvaluator
             && (outcome.HasSpans || (outcome.Actual is { } number && !MayBeClass(number)));
         if (Evaluator.Accepts(truth) && !isNoClass && Unsupported is null)
-            return Evaluator.Unit is EvaluationUnit.Query ? TableQueries.Check(outcome) : null;
+            return Evaluator.Unit is EvaluationUnit.Query
+                ? TableQueries.Check(outcome, isSigned)
+                : null;
 
         var text = truth.AsText() ?? "";
         return Unsupported

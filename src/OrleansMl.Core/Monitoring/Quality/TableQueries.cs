@@ -24,18 +24,21 @@ public static class TableQueries
         );
 
     /// <summary>Returns why a grade cannot be assigned to a query, or null.</summary>
-    internal static string? Check(GroundTruthOutcome outcome) =>
-        outcome.Query is null && IsOfTable(outcome)
+    internal static string? Check(GroundTruthOutcome outcome, Func<PredictionId, bool> isSigned) =>
+        outcome.Query is null && IsOfTable(outcome, isSigned)
             ? Invariant(
                 $"Row {outcome.Row} of prediction {outcome.Id} belongs to a table, which can hold several queries: expected its query in the field 'query', got none."
             )
             : null;
 
     /// <summary>Returns a warning if more queries span batches than those that a sorted table has at the batches' ends; otherwise null.</summary>
-    internal static string? FindScattered(IEnumerable<GroundTruthOutcome> outcomes)
+    internal static string? FindScattered(
+        IEnumerable<GroundTruthOutcome> outcomes,
+        Func<PredictionId, bool> isSigned
+    )
     {
         var tables = outcomes
-            .Where(outcome => outcome.Query is not null && IsOfTable(outcome))
+            .Where(outcome => outcome.Query is not null && IsOfTable(outcome, isSigned))
             .GroupBy(outcome => (outcome.Version, outcome.At));
         foreach (var table in tables)
         {
@@ -54,7 +57,8 @@ public static class TableQueries
     private static int CountBatches(IEnumerable<GroundTruthOutcome> outcomes) =>
         outcomes.DistinctBy(outcome => outcome.Id).Count();
 
-    private static bool IsOfTable(GroundTruthOutcome outcome) =>
+    // In an unsigned ID, the byte with the flag may be random.
+    private static bool IsOfTable(GroundTruthOutcome outcome, Func<PredictionId, bool> isSigned) =>
         PredictionId.TryParse(outcome.Id, null, out var id)
-        && ((id.Number & ~UniqueBits) == Marker || CanarySteps.IsOfTable(id));
+        && ((id.Number & ~UniqueBits) == Marker || (CanarySteps.IsOfTable(id) && isSigned(id)));
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 
@@ -65,6 +66,20 @@ public sealed class PredictionIdSignerTests
         Assert.Equal((2, false), (CanarySteps.Find(single), CanarySteps.IsOfTable(single)));
         Assert.Equal((2, true), (CanarySteps.Find(batch), CanarySteps.IsOfTable(batch)));
         Assert.True(_signer.IsGenuine("churn", batch));
+    }
+
+    [Fact]
+    public void Only_a_signed_id_can_carry_the_flag_of_a_table()
+    {
+        var flagged = CanarySteps.MarkAsTable(Template);
+
+        Assert.Null(CheckGrade(flagged));
+        Assert.NotNull(CheckGrade(_signer.Issue("churn", flagged)));
+
+        string? CheckGrade(PredictionId id) =>
+            TableQueries.Check(new($"{id}", 0, id.Version, default, null, 1), each =>
+                _signer.IsGenuine("churn", each)
+            );
     }
 
     private static PredictionIdSigner Create(byte secret) =>
