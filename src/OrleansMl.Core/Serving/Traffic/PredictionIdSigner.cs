@@ -34,9 +34,29 @@ public sealed class PredictionIdSigner(ClusterKeyRing keys)
     }
 
     /// <summary>Returns a new ID that differs from the template only in its unique number. Its canary step stays.</summary>
-    public PredictionId Issue(string model, PredictionId template)
+    public PredictionId Issue(string model, PredictionId template) =>
+        Sign(model, template, (uint)Interlocked.Add(ref _serial, _step));
+
+    /// <summary>Returns the ID of a table's batch. Its serial number counts up and is not hidden, because outcomes become rows in the order of their IDs.</summary>
+    /// <param name="request">The ID of the whole request, whose number gives a random start.</param>
+    public PredictionId IssueForBatch(string model, PredictionId request, int batch) =>
+        Sign(
+            model,
+            CanarySteps.MarkAsTable(request),
+            (request.Number >> (SerialShift + 1)) + (ulong)batch
+        );
+
+    /// <summary>Checks whether a silo of this cluster issued the ID for the model.</summary>
+    public bool IsGenuine(string model, PredictionId id)
     {
-        var serial = (ulong)(uint)Interlocked.Add(ref _serial, _step) << SerialShift;
+        var signed = id.Number & ((1UL << SerialShift) - 1);
+        var serial = (id.Number - signed) ^ FindMask(model, id, signed);
+        return (uint)signed == Hash(Purpose.Sign, model, id, serial | (signed & MarkBits));
+    }
+
+    private PredictionId Sign(string model, PredictionId template, ulong number)
+    {
+        var serial = number << SerialShift;
         var mark = template.Number & MarkBits;
         var signed = mark | Hash(Purpose.Sign, model, template, serial | mark);
         return new(
@@ -47,16 +67,8 @@ public sealed class PredictionIdSigner(ClusterKeyRing keys)
         );
     }
 
-    /// <summary>Checks whether a silo of this cluster issued the ID for the model.</summary>
-    public bool IsGenuine(string model, PredictionId id)
-    {
-        var signed = id.Number & ((1UL << SerialShift) - 1);
-        var serial = (id.Number - signed) ^ FindMask(model, id, signed);
-        return (uint)signed == Hash(Purpose.Sign, model, id, serial | (signed & MarkBits));
-    }
-
     private ulong FindMask(string model, PredictionId id, ulong signed) =>
-        (ulong)Hash(Purpose.Hide, model, id, signed) << SerialShift;
+        CanarySteps.IsOfTable(id) ? 0 : (ulong)Hash(Purpose.Hide, model, id, signed) << SerialShift;
 
     private uint Hash(Purpose purpose, string model, PredictionId id, ulong number)
     {

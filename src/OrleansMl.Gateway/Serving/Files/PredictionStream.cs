@@ -85,6 +85,7 @@ internal sealed class PredictionStream(
             : null;
 
         var output = context.Response.BodyWriter;
+        var batches = 0;
         await foreach (var (batch, wanted) in table.Read(inputs.Columns))
         {
             var joined = (await rowInputs.JoinAsync(batch.Columns, batch.Rows, aborted)).WithImages(
@@ -117,7 +118,7 @@ internal sealed class PredictionStream(
                     read,
                     // Unreadable photos at the start do not mean that the model does not fit the table.
                     context.Response.HasStarted || rowInputs.Mapping.ReadsImageFiles,
-                    hasIds ? IssueId(route, context) : null,
+                    hasIds ? IssueId(route, batches++, context) : null,
                     aborted
                 );
                 var response = new InferenceResponse
@@ -155,11 +156,8 @@ internal sealed class PredictionStream(
             ? 1
             : Math.Min(BatchRows, models.RowsPerExplanation(sample.Tensors, explain));
 
-    private TableIds IssueId(in InferenceRoute route, HttpContext context) =>
-        new(
-            signer.Issue(route.Version.Name, CanarySteps.MarkAsTable(route.Prediction)),
-            route.Call.Reference
-        )
+    private TableIds IssueId(in InferenceRoute route, int batch, HttpContext context) =>
+        new(signer.IssueForBatch(route.Version.Name, route.Prediction, batch), route.Call.Reference)
         {
             Grant = Caller.Of(context).Grant,
         };

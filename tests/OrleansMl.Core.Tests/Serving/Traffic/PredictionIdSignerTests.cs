@@ -61,11 +61,23 @@ public sealed class PredictionIdSignerTests
     public void An_id_keeps_its_canary_step_also_in_a_table()
     {
         var single = _signer.Issue("churn", Template);
-        var batch = _signer.Issue("churn", CanarySteps.MarkAsTable(single));
+        var batch = _signer.IssueForBatch("churn", single, 0);
 
         Assert.Equal((2, false), (CanarySteps.Find(single), CanarySteps.IsOfTable(single)));
         Assert.Equal((2, true), (CanarySteps.Find(batch), CanarySteps.IsOfTable(batch)));
         Assert.True(_signer.IsGenuine("churn", batch));
+    }
+
+    [Fact]
+    public void The_ids_of_a_tables_batches_sort_in_their_order()
+    {
+        var request = _signer.Issue("churn", Template);
+        var ids = Enumerable
+            .Range(0, 1_000)
+            .Select(batch => $"{_signer.IssueForBatch("churn", request, batch)}")
+            .ToList();
+
+        Assert.Equal(ids, ids.Distinct().Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -74,7 +86,7 @@ public sealed class PredictionIdSignerTests
         var flagged = CanarySteps.MarkAsTable(Template);
 
         Assert.Null(CheckGrade(flagged));
-        Assert.NotNull(CheckGrade(_signer.Issue("churn", flagged)));
+        Assert.NotNull(CheckGrade(_signer.IssueForBatch("churn", Template, 0)));
 
         string? CheckGrade(PredictionId id) =>
             TableQueries.Check(new($"{id}", 0, id.Version, default, null, 1), each =>
