@@ -10,7 +10,6 @@ steps:
   announce:
     do: script
     if: report.results.late > 0
-    cache: false
     with:
       entry: announce.py
       source: |

@@ -39,6 +39,10 @@ internal static class TableFlags
             "--date-order dmy|mdy",
             "How to read dates such as 03/04/2025: dmy (day first) or mdy (month first). Default: detected."
         );
+        var lastYear = command.Option<int?>(
+            "--last-year YEAR",
+            "The latest year that a two-digit year can mean: with 2029, 15/01/45 is in 1945. Default: detected."
+        );
         var header = command.Option<bool?>(
             "--header true|false",
             "Whether the file has a header row. Default: detected."
@@ -71,6 +75,7 @@ internal static class TableFlags
                 Separator = session.Get(separator),
                 DecimalMark = session.Get(decimalMark),
                 DateOrder = session.Get(dateOrder),
+                LastYear = session.Get(lastYear),
                 Header = session.Get(header),
                 Names = session.Get(names)?.Split(',', StringSplitOptions.TrimEntries),
                 SkipLines = session.Get(skipLines),

@@ -119,6 +119,9 @@ public sealed class DataOptions : ICheckedOptions
     /// </summary>
     public IReadOnlyList<string>? MissingValues { get; set; }
 
+    /// <summary>The clock by which two-digit years get their century.</summary>
+    internal TimeProvider Time { get; set; } = TimeProvider.System;
+
     /// <summary>
     /// A dataset's statistics count how often each value occurs. This option limits how many distinct values are counted per column.
     /// The limit applies separately to each split, such as the training split. Default 10,000.

@@ -38,6 +38,9 @@ public static class DataServiceCollectionExtensions
     )
     {
         var options = services.AddOptions<DataOptions>().ValidateOnStart();
+        options.Configure<IServiceProvider>(
+            (data, provider) => data.Time = provider.GetService<TimeProvider>() ?? data.Time
+        );
         if (configure is not null)
             options.Configure(configure);
         services.TryAddEnumerable(

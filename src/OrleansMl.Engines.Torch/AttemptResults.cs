@@ -52,7 +52,9 @@ internal sealed class AttemptResults(
     public TrainingOutcome Complete(ITrainingAttempt trainer, LeakageScan? leakage)
     {
         var plan = choice.Plan;
-        var evaluations = trainer.Evaluate().WithKeys(KeyColumns.Of(plan, job.Dataset));
+        // A time that only sized the trees says nothing about the rows that scored them.
+        var keys = KeyColumns.Of(plan with { SizingTime = null }, job.Dataset);
+        var evaluations = trainer.Evaluate().WithKeys(keys);
 
         var files = new ModelFiles(job.ScratchDirectory, plan.FileOf);
         FreedMemory.Release(tables.GraphBytes);

@@ -134,10 +134,11 @@ public sealed class TorchTrainingEngine
         try
         {
             var context = new AttemptContext(job, observer, diagnosis, BudgetOf(job), _time);
-            return Train(context, plan, embeddings, rounds, events) with
-            {
-                EmbeddingSeconds = embeddings.Seconds,
-            };
+            var (outcome, trained) = Train(context, plan, embeddings, rounds, events);
+            var scoring = new IndependentScoring(context, trained, (nested, folded) =>
+                Train(nested, folded, embeddings, rounds: null, events: null).Outcome
+            );
+            return scoring.AddTo(outcome) with { EmbeddingSeconds = embeddings.Seconds };
         }
         catch (Exception e) when (e is InvalidInputException or OperationCanceledException)
         {
@@ -147,7 +148,8 @@ public sealed class TorchTrainingEngine
         }
     }
 
-    private TrainingOutcome Train(
+    /// <summary>Also returns the plan with the hyperparameters that training chose.</summary>
+    private (TrainingOutcome Outcome, TrainingPlan Trained) Train(
         AttemptContext context,
         TrainingPlan plan,
         FrozenEmbeddings embeddings,
@@ -172,9 +174,12 @@ public sealed class TorchTrainingEngine
         var tables = new CheckedTables(context, plan, loader, placement, batcher, _reference);
         plan = tables.CheckModel();
         if (plan.Privacy is not null)
-            return new PrivateTraining(job, plan, _reader, placement, observer).Run(
-                _time,
-                batcher.Value
+            return (
+                new PrivateTraining(job, plan, _reader, placement, observer).Run(
+                    _time,
+                    batcher.Value
+                ),
+                plan
             );
 
         var choice = new TrainerChoice(context, plan, tables, batcher, cache);
@@ -182,27 +187,37 @@ public sealed class TorchTrainingEngine
         if (job.Part.Follows)
         {
             trainer.Follow(rounds!);
-            return new TrainingOutcome
-            {
-                Progress = trainer.Progress,
-                TrainingSeconds = trainer.Seconds,
-            };
+            return (
+                new TrainingOutcome
+                {
+                    Progress = trainer.Progress,
+                    TrainingSeconds = trainer.Seconds,
+                },
+                plan
+            );
         }
 
         // Online training learns from events, and a task with its own trainer does not learn a target row by row.
         using var leakage =
             job.IsTrial
+            || job.SkipsLeakageScan
             || plan.Online is not null
             || plan.Model.Heads[0].Task?.IsBoostedTrees() is false
                 ? null
                 : new LeakageScan(_reader, job, choice.Plan, placement, budget, observer);
         if (!trainer.Run())
-            return AttemptResults.HandOver(trainer);
+            return (AttemptResults.HandOver(trainer), plan);
 
         var results = new AttemptResults(job, choice, tables, placement, batcher);
         var outcome = results.Complete(trainer, leakage);
         diagnosis?.Complete(outcome.Evaluations, outcome.Warnings ?? []);
-        return outcome;
+        return (
+            outcome,
+            choice.Plan with
+            {
+                Model = choice.Plan.Model with { Trees = trainer.Model.Trees },
+            }
+        );
     }
 
     private MicroBatcher CreateBatcher(

@@ -79,7 +79,7 @@ internal sealed class TrainerChoice(
                 );
         }
 
-        if (Plan.Refits)
+        if (Plan is { Refits: true, SecondFit: SecondFit.None })
             return new RefitTraining(context, Plan, tables.Loader, LossRecorder, () =>
                 batcher.Value
             );

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -155,7 +156,10 @@ public static class GatewayServiceCollectionExtensions
             http.SerializerOptions.DefaultIgnoreCondition = ContractsJson
                 .Options
                 .DefaultIgnoreCondition;
-            foreach (var converter in ContractsJson.Options.Converters)
+            // A type with any other converter would lose its schema.
+            foreach (
+                var converter in ContractsJson.Options.Converters.OfType<JsonStringEnumConverter>()
+            )
                 http.SerializerOptions.Converters.Add(converter);
         });
         services.AddOpenApi(OpenApiDescription.DocumentName, OpenApiDescription.Configure);

@@ -126,6 +126,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<DatasetRevisions>();
         services.TryAddSingleton<IStatisticsCache, StatisticsCache>();
         services.TryAddSingleton<ImportProtection>();
+        services.TryAddSingleton<ITrainingConventions, TrainingConventions>();
         services.TryAddSingleton<VersionBlocking>();
         services.TryAddSingleton<ImportTasks>();
         services.TryAddSingleton<GrainExportLimit>();
@@ -312,7 +313,6 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<PendingPredictions>();
         services.AddSingleton<PredictionLosses>();
         services.AddSingleton<PredictionLog>();
-        services.AddSingleton<OutcomeMatcher>();
         services.AddSingleton(p => new Lazy<PredictionLog>(p.GetRequiredService<PredictionLog>));
         services.AddSingleton<ServedInputs>();
         services.AddSingleton<CycleTriggers>();

@@ -115,6 +115,8 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<Core.Labeling.Manual.ILabelLog, Labeling.SqlLabelLog>();
         services.AddSingleton<IQualityStore, SqlQualityStore>();
         services.AddSingleton<IOutcomeRowStore, SqlOutcomeRowStore>();
+        services.AddSingleton<IPredictionSamples, SqlPredictionSamples>();
+        services.AddSingleton<Blocks.IRowMigration, Serving.Predictions.PredictionMigration>();
         services.AddSingleton<IHistoryStore, SqlHistoryStore>();
         services.AddSingleton<IAuditLog, SqlAuditLog>();
         services.AddSingleton<IAuthenticationRecord, SqlAuthenticationRecord>();
@@ -122,6 +124,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IRowExpressions, SqliteRowExpressions>();
         services.AddSingleton<ContractsGrainStorageSerializer>();
         services.AddSingleton<Core.Bundles.IBundleUpgrade, Upgrades.BundleUpgrade>();
+        services.AddHostedService<Blocks.RowMigrations>();
         services.AddEvents();
         services.AddMaintenance(options.Database.Provider);
         services.AddTracking(options.Tracking);
@@ -165,6 +168,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<EventWriter>();
         services.AddSingleton<EventIdTrimming>();
         services.AddSingleton<EventTrimming>();
+        services.AddSingleton<Blocks.IRowMigration, EventMigration>();
         services.AddSingleton<IErasureStore, SqlErasureStore>();
         services.AddSingleton<IDatabaseSearch, SqlDatabaseSearch>();
         services.AddSingleton<IStoredStates, SqlDatabaseSearch>();

@@ -28,6 +28,7 @@ internal sealed class WorkerJobs(IServiceProvider services) : IWorkerJobs
                 new WorkerEvents(silo.Channel, silo.Replies)
             ),
             RowScreeningJob screening => Create<RowScreeningRunner>().Run(screening, silo.Observer),
+            BacktestJob backtest => Create<BacktestRunner>().Run(backtest, silo.Observer),
             AnalysisJob analysis => Create<AnalysisRunner>().Run(analysis, silo.Observer),
             PackageJob package => Create<PackageRunner>().Run(package, silo.Observer),
             BatchScoringJob scoring => Create<BatchScoringRunner>()

@@ -9,9 +9,10 @@ public sealed partial class ErrorTextTests
     private static readonly Dictionary<string, int> Allowed = new()
     {
         // Errors of other libraries, which have no codes.
+        ["Core/Operations/DocumentJson.cs"] = 1, // System.Text.Json
         ["Core/Schedules/ScheduleTimes.cs"] = 1, // Cronos
         ["Data/Datasets/Json/JsonRecords.cs"] = 2, // System.Text.Json
-        ["Data/Datasets/Parquet/ParquetFile.cs"] = 1, // ParquetSharp
+        ["Data/Datasets/Parquet/ParquetLibrary.cs"] = 1, // ParquetSharp
         ["Devices/Graphs/NativeRuntime.cs"] = 1, // the library loader
         ["Engines.Onnx/Serving/Acceleration/AcceleratorErrors.cs"] = 2, // ONNX Runtime
         ["Engines.Onnx/Serving/OnnxErrors.cs"] = 9, // ONNX Runtime

@@ -12,6 +12,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
 import pyarrow.parquet as pq
+import stored_predictions
 from silos import ROOT
 
 
@@ -61,6 +62,8 @@ def forms(content):
                 yield from forms(archive.read(name))
     elif content.startswith(b"\x1f\x8b\x08"):
         yield from forms(gzip.decompress(content))
+    elif stored_predictions.is_compressed(content):
+        yield stored_predictions.decompress(content)
     else:
         with suppress(zlib.error):
             yield zlib.decompress(content)

@@ -114,5 +114,5 @@ class Case:
         """Does what retention does once a minute."""
         eventually(lambda: self.silo.http("GET", self.group)[1]["lag"] == 0)
         self.sql("UPDATE oml_event_partition SET first_position = next_position, bytes = 0")
-        self.sql("DELETE FROM oml_event")
+        self.execute("DELETE FROM oml_block WHERE stream = ?", f"topic/{self.name}")
         return self

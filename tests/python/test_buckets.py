@@ -2,6 +2,7 @@
 
 import datetime
 import io
+import json
 import subprocess
 from decimal import Decimal
 
@@ -106,6 +107,35 @@ def test_a_sync_follows_changed_and_deleted_objects(store, sync, rows):
 
     assert "removed 2 rows" in sync("visits")
     assert rows("visits@2") == [{"id": 1, "page": "help", "month": 1}]
+
+
+@pytest.mark.parametrize("kind", ["parquet", "jsonl"])
+def test_a_skipped_column_stays_skipped(store, sync, rows, kind):
+    for n, tag in enumerate([{"nested": 1}, "plain", {"nested": 2}, "plain"]):
+        content = io.BytesIO()
+        if kind == "parquet":
+            pq.write_table(pa.table({"n": [n], "tag": [tag]}), content)
+        else:
+            content.write(json.dumps({"n": n, "tag": tag}).encode())
+        store.put(f"tags-{kind}/{n}.{kind}", content.getvalue())
+        assert "'tag' was skipped" in sync(f"tags-{kind}", prefix=f"tags-{kind}")
+
+    assert rows(f"tags-{kind}") == [{"n": n} for n in range(4)]
+
+
+def test_an_image_that_moves_to_another_class_fails_the_sync(store, sync):
+    def put(key, color):
+        content = io.BytesIO()
+        Image.new("RGB", (4, 4), color).save(content, "PNG")
+        store.put(f"moved/{key}.png", content.getvalue())
+
+    for key, color in [("cat/a", "red"), ("cat/b", "blue"), ("dog/c", "green")]:
+        put(key, color)
+    sync("moved", prefix="moved")
+    store.files.delete_file("moved/cat/b.png")
+    put("dog/b", "blue")
+
+    assert "changed or moved" in sync("moved", fails=True)
 
 
 def test_data_lakes_agree_with_deltalake():

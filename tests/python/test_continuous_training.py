@@ -34,10 +34,10 @@ def until(read):
 class Loop:
     """A model with continuous training, whose cycles start only on request unless `min_outcomes` is given."""
 
-    def __init__(self, silo, first, config=None, label_type=None, **settings):
+    def __init__(self, silo, first, config=None, label_type=None, prefix="", **settings):
         self.silo = silo
         self.client = orleansml.Client(silo.url, silo.key)
-        self.name = f"loop-{uuid.uuid4().hex[:8]}"
+        self.name = f"{prefix}loop-{uuid.uuid4().hex[:8]}"
         self.field = "actual" if first.y.dtype.kind == "f" else "label"
         self.client.import_dataset(self.name, first)
         output = {"name": "y", "type": label_type or ("number" if self.field == "actual" else "binary")}
@@ -183,6 +183,7 @@ def test_a_version_that_new_outcomes_contradict_is_rolled_back(silo):
     status = loop.cycle(draw(200, 3))
 
     assert f"Rolled back from version {misled} to {sound}" in status.summary
+    assert status.held_rows == 600
     assert loop.rmse(draw(500, 99)) < 1.5
 
 
@@ -232,7 +233,7 @@ def test_positives_alone_wait_for_a_default_and_blocked_rows_get_none(silo):
     until(lambda: loop.cycle().rows == len(allowed))
 
     assert waiting.rows == 0
-    assert "--default-outcome" in waiting.summary
+    assert "set a default outcome" in waiting.summary
     stored = loop.rows().astype({"order": int}).sort_values("order")
     assert list(stored.order) == list(allowed.order)
     assert list(stored.y) == list(allowed.y)

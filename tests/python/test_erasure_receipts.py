@@ -9,6 +9,7 @@ from contextlib import closing
 
 import pandas as pd
 import pytest
+import stored_predictions
 from erasure_cluster import forms
 from erasure_planting import call
 from erasure_world import FEATURES, NEVER, World
@@ -41,6 +42,13 @@ def find_marks(marks, content):
     return [mark for mark in marks if str(mark).encode() in texts or struct.pack("<d", mark) in content]
 
 
+def read_events(silo, topic):
+    position = "earliest"
+    while (page := silo.http("GET", f"/api/v1/topics/{topic}/events?limit=1000&from={position}")[1])["events"]:
+        yield from page["events"]
+        position = page["next"]
+
+
 def read_rows(world):
     """Returns the rows of each dataset version, topic and model, by the name that a receipt gives it."""
     silo, prefix, places = world.silo, f"{world.project}.%", {}
@@ -48,16 +56,18 @@ def read_rows(world):
     for (version,) in query(silo, f"{versions} AND PayloadBinary NOTNULL AND GrainIdExtensionString LIKE ?", prefix):
         places["dataset", version] = [str(row) for row in world.client.export_dataset(version).to_dict("records")]
 
-    for topic, *event in query(silo, "SELECT * FROM oml_event WHERE topic LIKE ? ORDER BY part, position", prefix):
-        places.setdefault(("topic", topic), []).append(str(event))
+    for (topic,) in query(silo, "SELECT topic FROM oml_topic WHERE topic LIKE ?", prefix):
+        if events := sorted(read_events(silo, topic), key=lambda event: (event["partition"], event["position"])):
+            places["topic", topic] = [json.dumps(event, ensure_ascii=False) for event in events]
     marks = world.marks(own=True) + world.marks(own=False)
     keys = "SELECT topic, entity, state FROM oml_learner_key WHERE topic LIKE ? ORDER BY entity"
     for topic, key, state in query(silo, keys, prefix):
         places["topic", topic] += [f"key {key} has {mark}" for mark in find_marks(marks, state)]
 
-    predictions = "SELECT model, id, item, inputs, actual FROM oml_quality_prediction WHERE model LIKE ? ORDER BY 2, 3"
-    for model, *prediction in query(silo, predictions, prefix):
-        places.setdefault(("predictions", model), []).append(str(prediction))
+    blocks = "SELECT stream, body, outcomes FROM oml_block JOIN oml_outcome_block USING (stream, first)"
+    for stream, *block in query(silo, f"{blocks} WHERE stream LIKE ? ORDER BY first", f"predictions/{prefix}"):
+        rows = stored_predictions.read_rows(*block)
+        places.setdefault(("predictions", stream.removeprefix("predictions/")), []).extend(map(str, rows))
     return places
 
 
@@ -68,6 +78,8 @@ def search_storage(silo, marks):
         for row in query(silo, f'SELECT * FROM "{table}"'):
             cells = [cell if isinstance(cell, bytes) else str(cell).encode() for cell in row]
             contents += [(f"{table} {[cell[:40] for cell in cells[:7]]}", cell) for cell in cells]
+    for (outcomes,) in query(silo, "SELECT outcomes FROM oml_outcome_block"):
+        contents.append(("oml_outcome_block", str(stored_predictions.read_outcomes(outcomes)).encode()))
     return sorted({name for name, content in contents if any(find_marks(marks, form) for form in forms(content))})
 
 

@@ -29,7 +29,7 @@ HISTORY = [
 ]
 VIEWS = {
     "windows": {"time": "at", "features": WINDOWS},
-    "inferred": {"time": "at", "available_at": "booked", "features": WINDOWS},
+    "inferred": {"time": "at", "available_at": "booked", "corrections": True, "features": WINDOWS},
     "declared": {"time": "at", "available_at": "booked", "event_id": ["order"], "where": "amount > 5"}
     | {"ttl": "2d", "features": HISTORY},
 }

@@ -148,8 +148,27 @@ def test_each_store_skips_its_own_closed_day(client, name):
     with pytest.warns(orleansml.DataWarning, match="2025-06-22"):
         forecast = model.forecast({"series": "Oslo"})
     assert list(forecast.value) == pytest.approx(WEEK[[5, 0, 1, 2, 3, 4]], abs=3)
-    notes = model.predict(pd.DataFrame({"day": "2025-06-22", "series": ["Oslo", "Rome"]})).value_note
-    assert list(notes.fillna("").str.contains("closed")) == [True, False]
+    sunday = pd.DataFrame({"day": "2025-06-22", "series": ["Oslo", "Rome"]})
+    assert model.predict(sunday[1:]).value.iloc[0] == pytest.approx(WEEK[6], abs=3)
+    with pytest.raises(orleansml.InvalidInputError, match=r"'Oslo'.*closed.*'gaps: zero'"):
+        model.predict(sunday)
+
+    unknown = train(client, name, f"{name}-data", "value", series=["series"], time="day", horizon=7, gaps="missing")
+    assert list(unknown.predict(sunday).value_note.fillna("").str.contains("closed")) == [True, False]
+
+
+def test_auto_needs_a_step_or_gaps_for_a_list_of_sales(silo, client, name, csv):
+    sales = pd.DataFrame({"day": DAYS[np.random.default_rng(0).random(len(DAYS)) < 0.27], "units": 10})
+    options = f"--target units --time day --horizon 14 --model {name}".split()
+
+    rejected = silo.oml("auto", csv(sales), *options, check=False)
+    assert rejected.returncode != 0
+    assert "--gaps zero" in rejected.stdout + rejected.stderr
+
+    silo.oml("auto", csv(sales), *options, "--step", "day")
+    forecast = client.get_model(name).forecast()
+    assert forecast.value.mean() == pytest.approx(2.7, rel=0.5)
+    assert (set(forecast.lower), set(forecast.upper)) == ({0}, {10})
 
 
 def test_auto_forecasts_each_column_and_counts_days_without_sales(silo, client, name, csv):

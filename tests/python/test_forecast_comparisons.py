@@ -4,6 +4,7 @@ import json
 import re
 import time
 
+import numpy as np
 import pytest
 from test_forecasts import config, sales, train
 
@@ -106,7 +107,7 @@ def test_a_training_rule_does_not_blame_the_candidate_for_a_noisy_week(silo, cli
 )
 def test_evaluate_repeats_the_scores_of_the_run(client, name, splits, settings):
     client.import_dataset(name, sales(150).sample(frac=0.9, random_state=0), validation=0, **splits)
-    run = train(client, name, **settings).raw["evaluations"][-1]
+    run = train(client, name, **{"gaps": "missing"} | settings).raw["evaluations"][-1]
 
     whole = evaluate(client, name)["slices"][0]
 
@@ -116,6 +117,32 @@ def test_evaluate_repeats_the_scores_of_the_run(client, name, splits, settings):
     assert whole["metrics"]["meanAbsoluteError"] == pytest.approx(run["metrics"]["mae"], rel=1e-5)
     assert whole["metrics"]["r2"] < 1
     assert whole["baseline"]["mase"] == pytest.approx(run["baseline"]["mase"])
+
+
+def test_a_version_that_counts_days_without_sales_replaces_one_that_did_not(silo, client):
+    rows = sales(300).sample(frac=0.3, random_state=0)
+    start(silo, client, "listed", rows, **STORES, methods=["theta"], gaps="missing")
+    train(client, "listed", **STORES, methods=["theta"], step="day")
+
+    promoted, output = promote(silo, "listed@2")
+
+    assert promoted, output
+
+
+def test_the_mean_of_intermittent_series_replaces_a_forecast_of_zero(silo, client):
+    rows = sales(300)
+    rows["units"] = 10 * (np.random.default_rng(0).random(len(rows)) < 0.3)
+    # Repeating the day before each window gives a forecast of 0, which has the best MASE.
+    rows.loc[(rows.day.max() - rows.day).dt.days % 14 == 0, "units"] = 0
+    settings = STORES | {"horizon": 14, "seasons": [1], "backtests": 6}
+    start(silo, client, "slow", rows, **settings, methods=["seasonal_naive"])
+    train(client, "slow", **settings, methods=["exponential_smoothing"])
+
+    whole = evaluate(client, "slow@2")["slices"][0]
+    promoted, output = promote(silo, "slow@2")
+
+    assert whole["metrics"]["mase"] > whole["against"]["mase"]
+    assert promoted, output
 
 
 def test_monitoring_and_evaluate_scale_by_the_season_of_the_data(silo, client):

@@ -78,11 +78,12 @@ def test_auto_forecasts_from_appended_rows_without_retraining(silo, client, tmp_
         warnings.filterwarnings("error", "known:|history:")
         version.forecast(known=dated, history=history)
     unfinished = history.assign(units=history.units.where(history.index < history.index.max()))
-    with pytest.warns(orleansml.DataWarning) as caught:
+    shifted = f"the row dated {dated.index[0]} would be used for the step at {history.index.max()}"
+    with (
+        pytest.warns(orleansml.DataWarning, match="the last value is missing"),
+        pytest.raises(orleansml.InvalidInputError, match=shifted),
+    ):
         version.forecast(known=dated, history=unfinished)
-    messages = " ".join(str(each.message) for each in caught)
-    assert "the last value is missing" in messages
-    assert f"the row dated {dated.index[0]} was used for the step at {history.index.max()}" in messages
     assert "no earlier value" in version.predict(rome.assign(store="Lima")).units_note.iloc[0]
 
     status, page = silo.http("GET", "/console/models/weekly-sales/versions/1?series=Rome")

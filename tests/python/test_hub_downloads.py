@@ -33,7 +33,7 @@ def hub(tmp_path, monkeypatch):
                 return self.respond(401)
             if hub.failures:
                 return self.respond(hub.failures.pop(0), headers={"RateLimit": '"api";r=0;t=1'})
-            if self.path.startswith("/api/"):
+            if self.path.startswith("/api/models/acme/colors/"):
                 return self.respond(200, json.dumps(LISTING).encode())
             if "/resolve/" in self.path:
                 return self.respond(302, headers={"Location": "/files/" + self.path.rpartition("/")[2]})
@@ -53,7 +53,7 @@ def hub(tmp_path, monkeypatch):
             self.end_headers()
             self.wfile.write(content[:limit])
 
-    for variable in ("HF_TOKEN", "HF_TOKEN_PATH", "HF_HUB_DISABLE_IMPLICIT_TOKEN"):
+    for variable in ("HF_TOKEN", "HUGGING_FACE_HUB_TOKEN", "HF_TOKEN_PATH", "HF_HUB_DISABLE_IMPLICIT_TOKEN"):
         monkeypatch.delenv(variable, raising=False)
     monkeypatch.setenv("HF_HOME", str(tmp_path))
     with HTTPServer(("127.0.0.1", 0), Handler) as server:
@@ -67,8 +67,8 @@ def hub(tmp_path, monkeypatch):
 def download(request, silo):
     """Imports the model, and returns the error's message or None."""
 
-    def run():
-        arguments = (f"hub-{request.param}", "hf://acme/colors")
+    def run(source="hf://acme/colors"):
+        arguments = (f"hub-{request.param}", source)
         if request.param == "oml":
             done = silo.oml("model", "import", *arguments, check=False)
             return done.stderr if done.returncode else None
@@ -87,6 +87,10 @@ def test_a_download_is_retried_and_resumed_for_as_long_as_it_progresses(hub, dow
     assert download() is None
     assert hub.offsets == list(range(0, len(FILES["model.onnx"]), 40))
     assert len(hub.offsets) > 7
+
+
+def test_an_address_may_name_the_type_of_its_repository(hub, download):
+    assert download("hf://models/acme/colors@main") is None
 
 
 def test_a_mirror_without_ranges_sends_the_file_again(hub, download):
@@ -113,6 +117,7 @@ def test_the_token_of_hf_auth_login_is_used_unless_another_is_set(hub, download,
     for variable, value, token in [
         ("HF_HOME", tmp_path, "saved"),
         ("HF_TOKEN_PATH", tmp_path / "other", "other"),
+        ("HUGGING_FACE_HUB_TOKEN", "older", "older"),
         ("HF_TOKEN", "given", "given"),
     ]:
         monkeypatch.setenv(variable, str(value))
@@ -120,6 +125,7 @@ def test_the_token_of_hf_auth_login_is_used_unless_another_is_set(hub, download,
         assert download() is None
 
     monkeypatch.delenv("HF_TOKEN")
+    monkeypatch.delenv("HUGGING_FACE_HUB_TOKEN")
     monkeypatch.setenv("HF_HUB_DISABLE_IMPLICIT_TOKEN", "1")
     hub.tokens = {"Bearer other"}
     assert "hf auth login" in download()

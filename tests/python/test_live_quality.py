@@ -244,8 +244,7 @@ def test_the_grades_of_a_table_must_name_their_queries(silo, task_versions):
 
     with pytest.warns(orleansml.DataWarning, match="expected its query"):
         assert live.client.report_outcomes(live.name, frame, actual=rows.y)["joined"] == 0
-    with pytest.warns(orleansml.DataWarning, match="Sort the table"):
-        assert live.client.report_outcomes(live.name, frame, actual=rows.y, query=rows.user)["joined"] == len(frame)
+    assert live.client.report_outcomes(live.name, frame, actual=rows.y, query=rows.user)["joined"] == len(frame)
 
 
 def test_an_impossible_step_or_outcome_is_named(silo, task_versions):
@@ -256,4 +255,4 @@ def test_an_impossible_step_or_outcome_is_named(silo, task_versions):
     outcome = {"prediction": live.client.predict(live.name, live.inputs, ids=True).prediction_id.iloc[0]}
 
     assert live.send("POST", "feedback", {"outcomes": [outcome | {"actual": 1e308}]})["quality"]["unknown"] == 1
-    assert "Unicode" not in str(live.send("POST", "feedback", {"outcomes": [outcome | {"label": True}]}, 400))
+    assert "Unicode" not in str(live.send("POST", "feedback", {"outcomes": [outcome | {"label": [1]}]}, 400))

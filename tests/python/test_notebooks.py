@@ -125,6 +125,20 @@ def test_a_notebook_that_is_cut_short_keeps_its_earlier_outputs(oml, tmp_path, c
     assert cells[1][3][0].text == "first\n"
 
 
+@pytest.mark.parametrize(
+    ("cells", "name", "error"),
+    [
+        (["day = 1  # the day", "print(day)"], "day", "would overwrite the parameter 'day'"),
+        ([("day = 1", "parameters"), "print(day)"], "dya", "unknown parameter 'dya'"),
+    ],
+)
+def test_a_notebook_does_not_run_with_its_default_in_place_of_a_given_value(oml, tmp_path, cells, name, error):
+    done = oml("notebook", "run", write_notebook(tmp_path / "in.ipynb", *cells), "-p", name, "2", check=False)
+
+    assert done.returncode == 1
+    assert error in done.stderr
+
+
 def test_unusable_notebooks_and_parameter_names_are_rejected_at_submission(silo):
     notebook = {"entry": "a.ipynb", "source": '{"nbformat": 4, "cells": []}'}
 
@@ -172,12 +186,12 @@ def test_a_backfill_runs_the_pinned_notebook_once_for_each_day(silo, oml, tmp_pa
         steps:
           report:
             do: notebook
+            cache: true
             with:
               code: daily.ipynb
               parameters: { day: "${date}" }
           publish:
             do: script
-            cache: false
             with: { code: publish.py, args: ["${report.results.day}"] }
         """
     )

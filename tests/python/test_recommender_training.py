@@ -221,7 +221,7 @@ def test_an_update_serves_new_items_passes_its_gate_and_rolls_back(silo):
         assert not set(items) & set(listed)
 
 
-def test_only_rows_of_interest_are_learned_and_the_others_are_seen(silo, shop):
+def test_only_rows_of_interest_are_learned_and_a_low_rating_hides_its_item(silo, shop):
     disliked = table((f"u{user}", "awful", START + user) for user in range(600))
     also_disliked = table([("u2", shop.items(user="u2")[0], END - 1)])
     anonymous = table((None, item, END - i) for i, item in enumerate(["a1", "f1"] * 200))
@@ -234,6 +234,64 @@ def test_only_rows_of_interest_are_learned_and_the_others_are_seen(silo, shop):
     assert rated.test["metrics"]["ndcg_at_10"] == pytest.approx(shop.test["metrics"]["ndcg_at_10"], abs=1e-3)
     assert rated.scores(user="nobody", top=200) == shop.scores(user="nobody", top=200)
     assert rated.items(user="u2") == shop.items(user="u2", top=11)[1:]
+
+
+@pytest.mark.parametrize("interest", [{"column": "stars", "min": 4}, {"column": "stars", "values": ["4", "5"]}])
+def test_a_later_rating_replaces_an_earlier_one_although_lists_allow_repeats(silo, interest):
+    again = SHOP.drop_duplicates("user").assign(time=END)
+    liked = list(SHOP.item[SHOP.user == "u2"])
+    disliked = [item for item in (f"c{i}" for i in range(30)) if item not in liked][:7]
+    later = table(("u2", item, END + 1) for item in [*disliked, liked[1]])
+    forgiven = table([("u2", disliked[0], END + 2)])
+    rows = pd.concat([SHOP.assign(stars=5), again.assign(stars=4), later.assign(stars=1), forgiven.assign(stars=5)])
+    shop = Shop(silo, f"revised-{len(interest.get('values', []))}", rows, {"interest": interest})
+
+    assert "allow repeats" in shop.notes
+    assert {f"c{i}" for i in range(30)} - set(shop.items(user="u2", top=180)) == {*disliked[1:], liked[1]}
+
+
+@pytest.mark.parametrize("interest", [{"column": "kind", "values": ["Purchase"]}, {"column": "step", "min": 3}])
+def test_an_item_that_is_viewed_before_its_purchase_can_be_listed(silo, shop, interest):
+    views = SHOP.assign(time=SHOP.time - 1, kind="View", step=1)
+    unbought = table([("u2", shop.items(user="u2")[0], END)]).assign(kind="View", step=1)
+    rows = pd.concat([views, unbought, SHOP.assign(kind="Purchase", step=3)])
+    funnel = Shop(silo, f"funnel-{interest['column']}", rows, {"interest": interest})
+
+    assert funnel.test["metrics"]["ndcg_at_10"] == pytest.approx(shop.test["metrics"]["ndcg_at_10"], abs=0.01)
+    assert funnel.items(user="u2") == shop.items(user="u2")
+
+
+@pytest.mark.parametrize("form", ["%Y%m%d%H%M%S", "%Y%m%d%H%M", "mixed"])
+def test_training_and_the_view_read_times_alike(silo, shop, form):
+    digits = pd.to_datetime(SHOP.time, unit="s").dt.strftime(form)
+    times = SHOP.time * 1000 ** (SHOP.index % 2) if form == "mixed" else digits.astype(int)
+    read = Shop(silo, f"times-{len(form)}", SHOP.assign(time=times))
+
+    assert read.test["metrics"]["ndcg_at_10"] == pytest.approx(shop.test["metrics"]["ndcg_at_10"], abs=0.005)
+    assert read.items(user="u2")[:3] == shop.items(user="u2")[:3]
+
+
+def test_times_that_lie_in_the_future_are_rejected(silo):
+    with pytest.raises(orleansml.OrleansMlError, match="expected past events, but half of 'time' is at 2150"):
+        Shop(silo, "future", SHOP.assign(time=SHOP.time + 4_000_000_000))
+
+
+def test_a_user_with_a_long_history_is_scored_in_bounded_memory(start_silo, tmp_path, monkeypatch):
+    monkeypatch.setenv("DOTNET_GCHeapHardLimit", "0x20000000")
+    silo = start_silo()
+    shop = Shop(silo, "busy", SHOP)
+    # Long IDs give the histories of all its rows 800 MB, with few events.
+    bot = table(("bot", f"{'x' * 1_000}{i % 50}", END + i) for i in range(900))
+    shop.client.append_dataset("busy", bot)
+
+    comparison = shop.client.evaluate("busy@1", "busy", split="all")
+    assert comparison.metrics.loc["ndcg_at_10"].iloc[0] > 0
+
+    pd.concat([bot, SHOP[:100]]).to_csv(tmp_path / "rows.csv", index=False)
+    silo.oml("predict", "busy", "--file", tmp_path / "rows.csv", "--output", tmp_path / "lists.csv")
+    lists = pd.read_csv(tmp_path / "lists.csv")
+    assert list(lists.user) == [*bot.user, *SHOP.user[:100]]
+    assert lists.predicted_item.notna().all()
 
 
 def test_an_erased_user_is_unknown_and_leaves_no_count_behind(start_silo):
@@ -262,12 +320,15 @@ def test_a_prediction_takes_the_user_as_a_column(silo, shop):
 
 
 def test_oml_auto_trains_a_recommender(silo, tmp_path):
-    SHOP.rename(columns={"item": "Item ID"}).to_csv(tmp_path / "clicks.csv", index=False)
+    rows = pd.concat([SHOP.assign(Rating=5), SHOP.assign(item="awful", Rating=1)])
+    rows.rename(columns={"item": "Item ID"}).to_csv(tmp_path / "clicks.csv", index=False)
 
     done = silo.oml("auto", "clicks.csv", "--target=Item ID", "--user=user", "--time=time", "--model=m", cwd=tmp_path)
 
     assert re.search(r"ndcg_at_10 +0\.[12]", done.stdout)
     assert "oml recommend m" in done.stdout
+    assert re.search(r"interest: .*Rating.*min: 4", done.stdout)
+    assert "awful" not in silo.oml("recommend", "m", "--user", "nobody").stdout
 
 
 @pytest.mark.parametrize(

@@ -3,14 +3,17 @@
 import hashlib
 import json
 import re
+import sqlite3
 import tarfile
 import time
 import urllib.error
 import urllib.request
+from contextlib import closing
 from datetime import UTC, datetime, timedelta
 
 import pytest
 from silos import ROOT, Silo
+from waiting import eventually
 
 ARCHIVES = sorted((ROOT / "tests/released").glob("*.tar.xz"))
 RETRIES = 120
@@ -22,6 +25,7 @@ RESPELLED = {
     r"\bover(?=: \d)": "window",
     r"\bvalid(?=: \d)": "ttl",
     r"\bknown(?=: \w)": "available_at",
+    r"(?<=time: measured\navailable_at: told)": "\ncorrections: true",
     r"(?<=type: quantile, )share": "quantile",
     r"\bleast_rows(?=:)": "min_rows",
     r"\bmoves(?=:)": "ignore_drift",
@@ -158,6 +162,31 @@ def test_a_release_s_data_and_bundles_open_whole(archive, tmp_path):
         silo.stop()
 
     assert not wrong, "\n".join(wrong)
+
+
+def test_stored_events_move_into_blocks_and_keep_their_positions_and_ids(tmp_path):
+    with tarfile.open(ROOT / "tests/released/0.8.0.tar.xz") as files:
+        files.extractall(tmp_path, filter="data")
+
+    def query(statement):
+        with closing(sqlite3.connect(tmp_path / "data/oml.db", timeout=30)) as database, database:
+            return database.execute(statement).fetchall()
+
+    query("UPDATE oml_topic SET spec = json_set(spec, '$.retentionHours', 87600)")
+    columns = "part, position, event_id, event_key, event_type, payload"
+    rows = query(f"SELECT {columns} FROM oml_event WHERE topic = 'tastings' ORDER BY part, position")
+
+    silo = Silo.start(tmp_path / "data")
+    try:
+        eventually(lambda: not query("SELECT 1 FROM oml_event LIMIT 1"))
+        events = silo.http("GET", "/api/v1/topics/tastings/events?limit=1000")[1]["events"]
+        again = silo.http("POST", "/api/v1/topics/tastings/events", {"events": [{"id": rows[0][2], "data": 1}]})[1]
+    finally:
+        silo.stop()
+
+    read = [tuple(map(event.get, ("partition", "position", "id", "key", "type", "data"))) for event in events]
+    assert read == [(*row[:-1], json.loads(row[-1])) for row in rows]
+    assert again["receipts"][0]["duplicate"]
 
 
 def test_a_search_with_other_defaults_starts_again_and_says_so(tmp_path):

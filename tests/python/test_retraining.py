@@ -8,6 +8,7 @@ import pandas as pd
 import pytest
 
 import orleansml
+from orleansml import _outcomes
 from orleansml._bodies import json_body
 
 
@@ -93,6 +94,16 @@ def test_a_public_key_speaks_only_for_its_own_predictions(silo, client, model):
     assert rows == [(0.25, "7001", "late"), (1.0, "", "early"), (1.5, "", "early")]
 
 
+def test_each_report_by_key_has_an_id():
+    rows = pd.DataFrame({"order": [7, 7], "y": [True, True], "receipt": [41.0, None]})
+
+    def ids(**fields):
+        return [outcome["id"] for outcome in _outcomes._outcomes_of(rows, {"key": "order", "label": "y"} | fields)]
+
+    assert len({*ids(), *ids()}) == 4
+    assert set(ids(id="receipt")) & set(ids(id="receipt")) == {"41"}
+
+
 def test_a_missing_or_unknown_key_is_counted(client, model):
     client.retrain(model, continuous=True, key="order")
     client.predict(model, draw(2).drop(columns="y"))
@@ -114,3 +125,42 @@ def test_a_missing_or_unknown_key_is_counted(client, model):
 def test_invalid_arguments_are_rejected(client, arguments, message):
     with pytest.raises(orleansml.InvalidInputError, match=message):
         client.retrain("anything", **arguments)
+
+
+@pytest.mark.parametrize("wrong", [999_999, -9_999, 9_999])
+def test_an_implausible_label_is_held_and_counted_apart_from_the_live_metrics(client, wrong):
+    def amounts(count, first):
+        rows = draw(count, first).drop(columns="order")
+        return rows.assign(y=(750 + 200 * rows.a + 150 * rows.b).clip(0, 1_500))
+
+    name = f"amounts-{uuid.uuid4().hex[:8]}"
+    client.import_dataset(name, amounts(500, 0))
+    config = {"model": name, "dataset": name, "input_features": {"except": []}}
+    client.train(config | {"output_features": [{"name": "y", "type": "number"}]}, progress=False)
+    client.retrain(name, continuous=True, min_outcomes=10_000)
+    rows = amounts(100, 1_000)
+    predicted = client.predict(name, rows[["a", "b"]], ids=True)
+
+    client.report_outcomes(name, predicted, actual=rows.y.mask(rows.index == 50, wrong))
+    status = client.retrain(name)
+
+    quality = client.get_quality(name).loc[1]
+    errors = (predicted.prediction - rows.y).drop(50)
+    assert (quality.outcomes, quality.implausible_labels) == (100, 1)
+    assert quality.rmse == pytest.approx(np.sqrt(np.mean(errors**2)), rel=1e-3)
+    assert list(client.export_dataset(status.raw["heldDataset"]).y) == [wrong]
+
+
+def test_a_classifier_whose_name_contains_the_step_of_a_recommender_has_an_ordinary_loop(client):
+    name = f"learn-events-{uuid.uuid4().hex[:8]}"
+    client.import_dataset(name, draw(500).drop(columns="order"))
+    config = {"model": name, "dataset": name, "input_features": {"except": []}}
+    client.train(config | {"output_features": [{"name": "y", "type": "category"}]}, progress=False)
+    client.retrain(name, continuous=True, key="order")
+    client.retrain(name, continuous=True, min_outcomes=10_000)
+    rows = draw(60, first=1_000)
+
+    client.predict(name, rows.drop(columns="y"))
+    client.report_outcomes(name, rows, key="order", label="y")
+
+    assert client.retrain(name).rows == 60

@@ -21,6 +21,9 @@ pytestmark = pytest.mark.skipif(not shutil.which("bwrap"), reason="needs bubblew
 # It cannot start a script that has the argument "outage" on the first attempt.
 FAKE_ENGINE = f"""#!{sys.executable}
 import json, os, sys
+if sys.argv[1] == "info":
+    print('["name=seccomp"]')
+    sys.exit()
 with open(sys.argv[0] + ".calls", "a") as calls:
     print(json.dumps(sys.argv[1:]), file=calls)
 if sys.argv[-1] == "outage" and os.environ["OML_ATTEMPT"] == "1":

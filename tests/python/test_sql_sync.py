@@ -38,13 +38,16 @@ class Table:
     def ids(self):
         return sorted(self.client.export_dataset(self.name)["id"])
 
+    def prices(self):
+        return sorted(self.client.export_dataset(self.name)[["id", "price"]].itertuples(index=False, name=None))
+
 
 @pytest.fixture
 def table(source_silo, postgres):
     return Table(source_silo, postgres)
 
 
-def test_late_rows_are_imported_within_the_lookback_and_reported_beyond_it(source_silo, database):
+def test_late_rows_are_imported_within_the_lookback_and_fail_the_sync_beyond_it(source_silo, database):
     table = Table(source_silo, database)
     table.run(f"INSERT INTO {{}} (id) SELECT seq FROM {database.series(2, 3000)} ORDER BY seq * 7919 % 3001")
     with database.transaction(f"INSERT INTO {table.table} (id) VALUES (3001)"):
@@ -54,10 +57,9 @@ def test_late_rows_are_imported_within_the_lookback_and_reported_beyond_it(sourc
     assert (table.sync(), table.sync()) == (1, 0)
 
     table.add(1, 3003)
-    for expected in (1, 0):
-        with pytest.warns(DataWarning, match="1 row is missing"):
-            assert table.sync() == expected
-    assert table.ids() == list(range(2, 3004))
+    with pytest.raises(InvalidInputError, match=r"1 row has arrived .* --lookback"):
+        table.sync()
+    assert table.ids() == list(range(2, 3003))
     assert (table.sync(full=True), table.sync()) == (3003, 0)
 
 
@@ -78,14 +80,69 @@ def test_rows_with_equal_cursors_are_imported_once_even_if_identical(source_silo
 
     table.sync(table.source("day", key="id"), full=True)
     table.run("UPDATE {} SET price = 3 WHERE id = 1")
-    table.add(5)
-    assert table.sync() == 1
-
-    table.run("UPDATE {} SET day = '2026-01-02' WHERE id = 5")
-    with pytest.warns(DataWarning, match="got a new value of 'day'"):
-        assert table.sync() == 1
-    table.run("UPDATE {} SET day = NULL WHERE id = 5")
+    with pytest.raises(InvalidInputError, match="--key"):
+        table.sync()
+    table.run("UPDATE {} SET day = NULL WHERE id = 4")
     with pytest.raises(InvalidInputError, match="got NULL"):
+        table.sync()
+
+
+def test_an_update_replaces_the_row_with_its_key(source_silo, database):
+    table = Table(source_silo, database)
+    table.run("INSERT INTO {} (id, day) VALUES (1, '2026-01-01'), (2, '2026-01-02'), (3, '2026-01-03')")
+    table.sync(table.source("day", key="id", lookback=2))
+
+    # Beyond the lookback, within it, without a new cursor value, and back to an earlier state.
+    for change, prices in [
+        ("price = 5, day = '2026-02-01' WHERE id = 1", [5, 1, 1]),
+        ("price = 6, day = '2026-02-02' WHERE id = 3", [5, 1, 6]),
+        ("price = 7 WHERE id = 3", [5, 1, 7]),
+        ("price = 6 WHERE id = 3", [5, 1, 6]),
+    ]:
+        table.run("UPDATE {} SET " + change)
+        assert table.sync() == 1
+        assert table.prices() == list(enumerate(prices, 1))
+    assert table.sync() == 0
+
+
+def test_a_key_that_repeats_in_the_source_keeps_its_history(table):
+    table.run("INSERT INTO {} (id, day) VALUES (1, '2026-01-01'), (1, '2026-01-02')")
+    table.sync(table.source("day", key="id"))
+
+    table.run("DELETE FROM {0} WHERE day = '2026-01-01'; INSERT INTO {0} (id, day) VALUES (1, '2026-01-03')")
+    with pytest.warns(DataWarning, match="no longer in the query's result"):
+        table.sync()
+    assert table.ids() == [1, 1, 1]
+
+
+def test_an_update_of_the_cursor_without_a_key_asks_for_one(table):
+    table.add(1, 2)
+    table.sync(table.source("day"))
+
+    table.run("UPDATE {} SET day = '2026-01-02' WHERE id = 1")
+    with pytest.raises(InvalidInputError, match="--key id"):
+        table.sync()
+
+
+@pytest.mark.parametrize("options", [{}, {"key": "id"}, {"lookback": 5}, {"key": "id", "lookback": 5}])
+def test_restarted_ids_give_all_rows_or_an_error(table, options):
+    table.add(*range(1, 21))
+    table.sync(table.source(**options))
+
+    table.run("TRUNCATE {0}; INSERT INTO {0} (id, price) SELECT n, 2 FROM generate_series(1, 25) n")
+    if "lookback" in options:
+        with pytest.raises(InvalidInputError, match="emptied and filled again"):
+            table.sync()
+    assert table.sync(full="lookback" in options) == 25
+    assert table.prices() == [(n, 2) for n in range(1, 26)]
+
+
+def test_a_smaller_refilled_table_is_not_mixed_with_its_earlier_rows(table):
+    table.add(*range(1, 21))
+    table.sync(table.source())
+
+    table.run("TRUNCATE {0}; INSERT INTO {0} (id, price) SELECT n, 2 FROM generate_series(1, 5) n")
+    with pytest.raises(InvalidInputError, match="emptied and filled again"):
         table.sync()
 
 
@@ -95,26 +152,12 @@ def test_updated_and_reloaded_rows_are_not_duplicated(table):
 
     table.run("UPDATE {0} SET price = 2 WHERE id = 3; DELETE FROM {0} WHERE id = 2")
     table.add(4)
-    with pytest.warns(DataWarning) as warnings:
-        assert table.sync() == 1
-    assert [str(each.message)[:22] for each in warnings] == ["1 imported row changed", "1 imported row was del"]
+    with pytest.warns(DataWarning, match="1 imported row is no longer"):
+        assert table.sync() == 2
 
     table.add(2)
     assert table.sync() == 0
-
-
-def test_absent_rows_are_remembered_when_a_row_with_their_cursor_changes(table):
-    table.add(1, 2, 3)
-    table.sync(table.source("day"))
-
-    table.run("UPDATE {0} SET price = 2 WHERE id = 1; DELETE FROM {0} WHERE id > 1")
-    table.run("INSERT INTO {} (id, day) VALUES (4, '2026-01-02')")
-    with pytest.warns(DataWarning):
-        assert table.sync() == 1
-
-    table.add(2, 3)
-    with pytest.warns(DataWarning):
-        assert table.sync() == 0
+    assert table.prices() == [(1, 1), (2, 1), (3, 2), (4, 1)]
 
 
 def test_a_full_sync_without_a_cursor_keeps_the_split_source_and_column_types(table, source_silo):

@@ -101,7 +101,7 @@ def test_deviances_equal_those_of_lightgbm_and_of_a_generalized_linear_model(cli
     output = {"name": "count", "type": "number", "loss": {"type": loss}}
 
     for keys, peer in (
-        ({"model_type": "trees"}, lightgbm.LGBMRegressor(objective=loss, verbose=-1)),
+        ({"model_type": "trees", "trees": {"num_iterations": 100}}, lightgbm.LGBMRegressor(objective=loss, verbose=-1)),
         ({"combiner": {"hidden": []}}, TweedieRegressor(power=power, alpha=0, link="log", tol=1e-8)),
     ):
         version = train(client, f"{loss}-counts", output, **keys)

@@ -237,6 +237,14 @@ def test_a_prompt_has_one_start_token_and_no_end_token(cases):
         assert next_logits(cases, "llama-eos", prompt) == pytest.approx(cases.expected["logits"], abs=1e-4)
 
 
+def test_a_model_that_ends_its_prompts_is_not_fine_tuned(cases):
+    cases.client.import_model("ends", cases.folder / "llama-eos", preprocessing={"text": {"add_eos_token": True}})
+    cases.oml("dataset", "import", "ended", "space.csv", "--split-by", "split")
+    config = cases.read("space.yaml") | {"model": "ended", "dataset": "ended", "start_from": "ends"}
+
+    assert "without text.add_eos_token" in cases.train("ended", config, code=2)
+
+
 @pytest.mark.parametrize("name", ["space", "marked"])
 def test_a_completion_has_the_tokens_of_the_whole_text(cases, name):
     cases.load(f"{name}.csv", "--split-by", "split")
@@ -368,13 +376,26 @@ def test_numbered_objects_are_merged_into_one_class(cases):
     assert (trained["pixel_accuracy"], sum(name.startswith("iou_") for name in trained)) == (1, 2)
 
 
+def test_masks_that_appear_to_number_objects_need_a_decision(cases):
+    for folder in ("images", "masks"):
+        (cases.folder / "counted" / folder).mkdir(parents=True)
+    for i in range(40):
+        mask = (np.arange(16) % (2 + i % 3)).repeat(16).reshape(16, 16).astype("u1")
+        Image.fromarray(60 * mask + i).convert("RGB").save(cases.folder / f"counted/images/{i}.png")
+        Image.fromarray(mask).save(cases.folder / f"counted/masks/{i}.png")
+    cases.load("counted")
+    config = cases.read("depths.yaml") | {"model": "counted", "dataset": "counted"}
+
+    assert "set merge_instances: true" in cases.train("counted", config, code=2)
+
+
 @pytest.mark.parametrize(
     ("file", "rows", "note"),
     [
         ("faces", 8, "2 classes from folder names: 'mask', 'no_mask'"),
         ("reviews.csv", 6, "line 5 repeats the header and was skipped"),
         ("days.csv", 60, "29 lines repeat the header"),
-        ("releases.csv", 4, "1.1 and 1.10 in 'release' are the same number"),
+        ("releases.csv", 4, "'release' is text, because 1.10"),
     ],
 )
 def test_an_import_says_how_it_read_a_doubtful_file(cases, file, rows, note):

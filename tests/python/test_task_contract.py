@@ -85,7 +85,8 @@ def test_the_command_line_and_the_console_show_a_tasks_metric(silo, probes, task
     assert re.search(r"\b(y|loss)\b", model.oml("train", "run.yaml", "--check"))
 
     watched = silo.oml("train", "run.yaml", "--follow", cwd=model.folder)
-    assert re.search(rf"^[^:\n]+: .*\b{model.metric} \d", watched.stdout + watched.stderr, re.MULTILINE)
+    # A run that ends within a second may print only its table of scores, without a line of progress.
+    assert re.search(rf"^([^:\n]+: .*\b)?{model.metric} +\d", watched.stdout + watched.stderr, re.MULTILINE)
 
     test = next(each for each in model.version.raw["evaluations"] if each["split"] == "test")
     assert math.isfinite(test["baseline"][model.metric])

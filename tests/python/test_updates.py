@@ -66,7 +66,7 @@ def loss(version, table):
 def test_small_batches_without_drift_do_no_harm_and_the_model_stays_bounded(silo):
     subject = Subject(silo, above(rows(5000, 0), 10), **TREES)
     fresh = above(rows(10_000, 99), 10)
-    first = subject.train()
+    first = subject.train(trees={"num_iterations": 100})
 
     versions = [subject.update(above(rows(250, seed), 10)) for seed in range(1, 6)]
 
@@ -74,6 +74,18 @@ def test_small_batches_without_drift_do_no_harm_and_the_model_stays_bounded(silo
     large = [subject.update(above(rows(1500, seed), 10)) for seed in range(6, 9)]
     assert len({subject.download(version, "weights").count(b"\nTree=") for version in large[1:]}) == 1
     assert len(subject.download(large[-1], "onnx")) <= 2.5 * len(subject.download(first, "onnx"))
+
+
+def test_an_update_of_default_trees_keeps_what_twenty_rows_have_taught(silo):
+    def separable(count, seed):
+        table = rows(count, seed)
+        return table.assign(y=np.where(table.a > 0, "yes", "no"))
+
+    subject = Subject(silo, separable(20, 0), **TREES)
+    fresh = separable(1000, 99)
+    subject.train()
+
+    assert loss(subject.update(separable(10, 1)), fresh) < 0.1
 
 
 def test_ten_new_rows_change_next_to_nothing(silo):
@@ -270,7 +282,8 @@ def test_carried_statistics_stay_out_of_downloads_and_follow_the_start_version(s
 
 def test_an_overfitted_update_is_rejected_although_it_has_learned_its_test_rows(silo):
     subject = Subject(silo, above(rows(5000, 0), 10), **TREES)
-    first = subject.train()
+    # Trees of a fixed size leave an ordinary update something to gain.
+    first = subject.train(trees={"num_leaves": 31})
     subject.client.set_alias(first)
 
     memorizing = {"num_leaves": 255, "min_data_in_leaf": 1, "learning_rate": 0.5, "lambda_l2": 0}
@@ -278,3 +291,25 @@ def test_an_overfitted_update_is_rejected_although_it_has_learned_its_test_rows(
 
     assert not subject.client.promote(overfitted, progress=False).promoted
     assert subject.client.promote(subject.update(None, start_from=first.id), progress=False).promoted
+
+
+@pytest.mark.parametrize("time", [None, "t"])
+def test_a_file_that_is_appended_twice_is_named_and_scores_nothing(silo, time):
+    def noisy(count, seed, start):
+        table = rows(count, seed, start)
+        return table.assign(y=table.y + 6 * np.random.default_rng(seed + 100).normal(size=count))
+
+    subject = Subject(silo, noisy(2_000, 1, 0), time=time, **TREES)
+    batch = noisy(800, 2, 2_000)
+    subject.train(refit=False)
+    first = subject.client.append_dataset(subject.name, batch)
+    subject.update(None)
+
+    second = subject.client.append_dataset(subject.name, batch)
+    version = subject.update(None)
+
+    assert "copies" not in " ".join(first.raw["reading"])
+    assert "800 of the 800 appended rows are copies" in " ".join(second.raw["reading"])
+    assert "copies of learned rows" in subject.report
+    # The inputs explain 5 of the variance of 42. A split by time has no old test rows to score instead.
+    assert "test" not in version.metrics if time else version.metrics.at["r2", "test"] < 0.2

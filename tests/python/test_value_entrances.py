@@ -346,11 +346,11 @@ def test_spelled_ground_truth_names_its_class(client, silo):
     assert "Accuracy 1 (" in report
 
 
-def test_a_file_names_a_unit_that_a_request_rejects(client, silo):
+def test_a_unit_that_training_lacked_is_never_scored(client, silo):
     rows = draw(random.Random(8), 3)
     rows[1]["size"] = "12 kg"
 
-    with pytest.warns(orleansml.DataWarning, match="the unit 'kg' in the new rows, but no recorded unit"):
+    with pytest.raises(orleansml.InvalidInputError, match="Row 1 has no prediction.*12 kg"):
         client.predict("spellings", pd.DataFrame(rows).astype(str))
     with pytest.raises(orleansml.InvalidInputError, match="12 kg"):
         call(silo, "POST", "models/spellings/predict", {"instances": rows})

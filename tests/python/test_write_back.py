@@ -115,6 +115,25 @@ def test_a_write_that_would_lose_rows_or_digits_changes_nothing(silo, database):
     assert database.run("SELECT score FROM narrow") == [["4.5"]]
 
 
+def test_a_rejected_row_loses_its_old_prediction_and_nothing_else(silo, database, tmp_path):
+    rows = [{"n": n, "x": x, "tag": "new"} for n, x in enumerate(["1.5", "many", "few", "lots", "2.5", "some"])]
+    (tmp_path / "rows.json").write_text(json.dumps(rows))
+    silo.oml("dataset", "import", "partly", tmp_path / "rows.json", "--column", "x=text")
+    database.run("CREATE TABLE aging (n int PRIMARY KEY, tag text NOT NULL, score real)")
+    database.run("INSERT INTO aging VALUES (0, 'old', 9), (1, 'old', 9), (3, 'old', 9), (7, 'old', 9)")
+
+    options = {"table": "aging", "key": ["n"], "keep": ["tag"], "columns": ["tag", "score"]}
+    assert score(silo, dataset="partly", connection=database.name, **options) is None
+
+    assert database.run("SELECT n, tag, coalesce(score, -1) FROM aging ORDER BY n") == [
+        ["0", "new", "3"],
+        ["1", "old", "-1"],
+        ["3", "old", "-1"],
+        ["4", "new", "5"],
+        ["7", "old", "9"],
+    ]
+
+
 def test_a_schedule_replaces_the_object_under_its_prefix(silo, store, tmp_path):
     store.put("scores/predictions.parquet", b"older results")
     batch = definition(keep=["name"], connection=store.connection, prefix="scores")

@@ -22,8 +22,13 @@ internal sealed class KafkaForwarder(
 
     private readonly ConcurrentDictionary<(GroupId Group, int Partition), Progress> _progress =
         new();
-    private readonly Lock _gate = new();
-    private IProducer<byte[]?, byte[]?> _producer = link.CreateProducer();
+
+    // A compacted topic rejects every request with a keyless event. An event with a key in it could be overtaken by the key's next one.
+    private readonly KafkaProducer _keyed = new(link, batches: true);
+    private readonly KafkaProducer _keyless = new(link, batches: true);
+
+    // The rejection of a single event makes it a dead letter, so it must not share a request with those of other partitions.
+    private readonly KafkaProducer _unbatched = new(link, batches: false);
 
     public bool Handles(ConsumerGroupSnapshot group) =>
         group.Kind == GroupKind.Bridge
@@ -40,50 +45,81 @@ internal sealed class KafkaForwarder(
         var id = new GroupId(group.Topic, group.Group);
         var route = _routes[id];
         var partition = (id, events[0].Partition);
-        var producer = Volatile.Read(ref _producer);
+
+        // Unless this batch follows this process's last one, a failed attempt may have sent some of it.
+        var sent =
+            _progress.TryRemove(partition, out var last) && Follows(last, events[0])
+                ? last.Sent
+                : await FindSentAsync(route, events[0], cancellationToken);
+
+        List<(string MessageId, Task Task)> deliveries = [];
+        foreach (var logged in events)
+        {
+            var messageId = KafkaMessages.MessageId(route, logged);
+            if (sent.Contains(messageId))
+                continue;
+
+            var producer =
+                events.Count == 1 ? _unbatched
+                : logged.Message.Key is null ? _keyless
+                : _keyed;
+            deliveries.Add((messageId, producer.PublishAsync(route, logged, cancellationToken)));
+
+            // Later events must not overtake one that could not be queued.
+            if (deliveries[^1].Task.IsFaulted)
+                break;
+        }
+
+        var all = Task.WhenAll(deliveries.Select(delivery => delivery.Task));
+        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // An outage takes precedence over a rejection, because it leaves open which events have arrived.
+        foreach (
+            var (messageId, task) in deliveries.Where(each =>
+                each.Task.Exception?.InnerException is not InvalidInputException
+            )
+        )
+        {
+            await task;
+            sent.Add(messageId);
+        }
+
+        // After a rejection, the consumer repeats the batch one event at a time, and skips the one that is rejected alone.
+        var isRepeated = all.IsFaulted && events.Count > 1;
+        if (!isRepeated)
+            sent.ExceptWith(events.Select(logged => KafkaMessages.MessageId(route, logged)));
+        var next = isRepeated ? events[0].Position : events[^1].Position + 1;
+        _progress[partition] = new Progress(next, sent, time.GetTimestamp());
+
+        await all;
+        return [];
+    }
+
+    public void Dispose()
+    {
+        _keyed.Dispose();
+        _keyless.Dispose();
+        _unbatched.Dispose();
+    }
+
+    private async Task<HashSet<string>> FindSentAsync(
+        KafkaRoute route,
+        LoggedEvent first,
+        CancellationToken cancellationToken
+    )
+    {
         try
         {
-            // Unless this batch follows this process's last one, a failed attempt may have sent some of it.
-            var sent =
-                _progress.TryRemove(partition, out var last) && Follows(last, events[0])
-                    ? last.Sent
-                    : await sentEvents.FindAsync(route, events[0], cancellationToken);
-
-            List<Task> deliveries = [];
-            foreach (
-                var logged in events.Where(logged =>
-                    !sent.Remove(KafkaMessages.MessageId(route, logged))
-                )
-            )
-            {
-                deliveries.Add(PublishAsync(producer, route, logged, cancellationToken));
-
-                // Later events must not overtake one that could not be queued.
-                if (deliveries[^1].IsFaulted)
-                    break;
-            }
-            await Task.WhenAll(deliveries);
-
-            _progress[partition] = new Progress(events[^1].Position + 1, sent, time.GetTimestamp());
-            return [];
+            return await sentEvents.FindAsync(route, first, cancellationToken);
         }
         catch (Exception error) when (error is KafkaException or ObjectDisposedException)
         {
-            if (
-                error is KafkaException
-                {
-                    Error: { IsFatal: true } or { Code: ErrorCode.Local_Fatal }
-                }
-            )
-                Replace(producer);
             throw new UnavailableException(
-                $"Events could not be published to Kafka topic '{route.KafkaTopic}': {error.Message}",
+                $"Kafka topic '{route.KafkaTopic}' could not be searched for published events: {error.Message}",
                 error
             );
         }
     }
-
-    public void Dispose() => _producer.Dispose();
 
     // If an event waited while this process was idle, another silo may have held the lease and sent it without committing.
     private bool Follows(Progress last, LoggedEvent first) =>
@@ -92,50 +128,6 @@ internal sealed class KafkaForwarder(
             time.GetElapsedTime(last.Timestamp) < MinLeaseRoundTrip
             || time.GetUtcNow() - first.PublishedAt < MinLeaseRoundTrip
         );
-
-    private static async Task PublishAsync(
-        IProducer<byte[]?, byte[]?> producer,
-        KafkaRoute route,
-        LoggedEvent logged,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            await producer.ProduceAsync(
-                route.KafkaTopic,
-                KafkaMessages.FromEvent(route, logged),
-                cancellationToken
-            );
-        }
-        catch (KafkaException error)
-            when (error.Error.Code is ErrorCode.MsgSizeTooLarge or ErrorCode.RecordListTooLarge)
-        {
-            throw new InvalidInputException(
-                $"Event '{logged.Message.Id}' has {logged.Message.Data.Length} bytes, which is too large for Kafka topic '{route.KafkaTopic}'. Raise the topic's max.message.bytes and {KafkaOptions.Section}:Client:message.max.bytes, then retry the event from the dead-letter queue.",
-                error
-            );
-        }
-        catch (KafkaException error) when (error.Error.Code is ErrorCode.InvalidRecord)
-        {
-            throw new InvalidInputException(
-                $"Kafka topic '{route.KafkaTopic}' rejected event '{logged.Message.Id}': {error.Message}. A compacted topic requires a key.",
-                error
-            );
-        }
-    }
-
-    // An idempotent producer is unusable after a fatal error.
-    private void Replace(IProducer<byte[]?, byte[]?> failed)
-    {
-        lock (_gate)
-        {
-            if (_producer != failed)
-                return;
-            _producer = link.CreateProducer();
-        }
-        failed.Dispose();
-    }
 
     /// <summary>The next position of a partition, and the IDs found in Kafka, which may extend beyond the batch that they were searched for.</summary>
     private sealed record Progress(long Next, HashSet<string> Sent, long Timestamp);

@@ -50,7 +50,8 @@ internal sealed partial class KafkaLink : IDisposable
             TaskScheduler.Default
         );
 
-    public IProducer<byte[]?, byte[]?> CreateProducer()
+    /// <param name="batches">Whether a request may carry several messages.</param>
+    public IProducer<byte[]?, byte[]?> CreateProducer(bool batches)
     {
         var config = new ProducerConfig
         {
@@ -60,7 +61,10 @@ internal sealed partial class KafkaLink : IDisposable
             // Java clients put a key in the same partition.
             Partitioner = Partitioner.Murmur2Random,
         };
-        return new ProducerBuilder<byte[]?, byte[]?>(Configure(config)).SetLogHandler(Log).Build();
+        Configure(config);
+        if (!batches)
+            config.BatchNumMessages = 1;
+        return new ProducerBuilder<byte[]?, byte[]?>(config).SetLogHandler(Log).Build();
     }
 
     /// <summary>Creates a consumer for explicitly assigned partitions. It neither joins its group nor commits offsets.</summary>

@@ -24,7 +24,7 @@ internal sealed class SourceFlags(Command command, bool hasCursor)
     private readonly Option<string[]>? _key = hasCursor
         ? command.Option<string[]>(
             "--key COLUMN",
-            "A column that distinguishes rows with the same cursor value. You can repeat this option. Default: all columns."
+            "A column that identifies a row, so that an update replaces it. You can repeat this option."
         )
         : null;
     private readonly Option<int?>? _lookback = hasCursor

@@ -35,6 +35,7 @@ internal static class ModelCommand
             ModelDevicesCommand.Build(),
             ServingCommand.Build(),
             RetrainCommand.Build(),
+            BacktestCommand.Build(),
             WithdrawCommand.Build(),
             RepositoryCommands.Index(),
             RepositoryCommands.Load(),

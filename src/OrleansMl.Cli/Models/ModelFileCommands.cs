@@ -119,7 +119,9 @@ internal static class ModelFileCommands
                     PreprocessingPath = session.Get(preprocessing),
                     OnnxFile = session.Get(onnxFile),
                     HubEndpoint = session.Environment.Variable("HF_ENDPOINT"),
-                    HubToken = session.Environment.Variable("HF_TOKEN"),
+                    HubToken = session.Environment.Variable("HF_TOKEN") is [_, ..] token
+                        ? token
+                        : session.Environment.Variable("HUGGING_FACE_HUB_TOKEN"),
                     ClassLabels = isFile ? [] : Split(names),
                     ClassLabelsPath = isFile ? names : null,
                     Columns = hasColumnFile ? [] : Split(columnNames),

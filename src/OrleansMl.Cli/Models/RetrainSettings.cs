@@ -28,10 +28,7 @@ internal sealed class RetrainSettings(Command command)
         "--min-outcomes N",
         "How many new outcomes start a cycle. Default: a twentieth of the rows, from 50 to 5,000."
     );
-    private readonly Option<bool?> _durable = command.Option<bool?>(
-        "--durable",
-        "Store each prediction before its response is sent. '--durable false' turns that off."
-    );
+    private readonly Option<string?> _durable = AddDurable(command);
 
     /// <summary>Returns the name of an option that the command line has, or null.</summary>
     public string? FindGiven(CommandResult result) =>
@@ -59,8 +56,32 @@ internal sealed class RetrainSettings(Command command)
             },
             DefaultOutcome = Choose(session.Get(_default), current.DefaultOutcome),
             MinOutcomes = session.Get(_minOutcomes) ?? current.MinOutcomes,
-            Durable = session.Get(_durable) ?? current.Durable,
+            Durable = session.Get(_durable) switch
+            {
+                null => current.Durable,
+                "" => null,
+                var text => bool.Parse(text),
+            },
         };
+
+    private static Option<string?> AddDurable(Command command)
+    {
+        var option = command.Option<string?>(
+            "--durable",
+            "By default, a prediction is stored before its response unless the database is down. 'true' fails the request then, 'false' never waits, and '' restores the default."
+        );
+        option.Arity = ArgumentArity.ZeroOrOne;
+        option.CustomParser = result =>
+        {
+            var text = result.Tokens is [var token] ? token.Value : bool.TrueString;
+            if (text is not "" && !bool.TryParse(text, out _))
+                result.AddError(
+                    $"--durable: expected true, false or an empty string, got '{text}'."
+                );
+            return text;
+        };
+        return option;
+    }
 
     private static string? Choose(string? given, string? current) =>
         given is "" ? null : given ?? current;

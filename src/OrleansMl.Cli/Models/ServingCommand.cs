@@ -51,8 +51,11 @@ internal static class ServingCommand
             var current = session.Get(merge)
                 ? await session.Client.Models.GetServingAsync(name, session.Stopping)
                 : null;
-            var policy = await PolicyFile.ReadAsync(session, path, current?.Policy);
-            var previous = current is null ? await FindPolicyAsync(session, name) : null;
+            var (policy, sections) = await PolicyFile.ReadAsync(session, path, current?.Policy);
+
+            // Whoever names the revision has seen what the file replaces.
+            if (current is null && session.Get(expected) is null)
+                RequireSections(await FindPolicyAsync(session, name), sections, path);
             var set = await session.Client.Models.SetServingAsync(
                 name,
                 policy,
@@ -63,15 +66,11 @@ internal static class ServingCommand
             session.Result(set, $"{name}: revision {set.Revision}");
             foreach (var warning in set.Warnings ?? [])
                 session.Note($"warning: {warning}");
-            foreach (var section in LiveSections(previous).Except(LiveSections(set.Policy)))
-                session.Note(
-                    $"warning: '{section}' is now turned off, because the file omits it and replaces the whole serving policy. To keep other sections, use --merge."
-                );
             return ExitCodes.Done;
         });
     }
 
-    /// <summary>Reads a model's policy for a note. Returns null on failure, because a note must not fail its command.</summary>
+    /// <summary>Reads a model's policy. Returns null on failure, which the command's own request then reports.</summary>
     public static async Task<ServingPolicy?> FindPolicyAsync(CliSession session, string model)
     {
         try
@@ -84,20 +83,37 @@ internal static class ServingCommand
         }
     }
 
-    /// <summary>Names the sections whose removal ends an experiment, monitoring or the use of a GPU.</summary>
+    private static void RequireSections(
+        ServingPolicy? stored,
+        IEnumerable<string> sections,
+        string path
+    )
+    {
+        if (
+            LiveSections(stored).Except(sections, StringComparer.OrdinalIgnoreCase).ToList()
+            is [var first, ..] omitted
+        )
+            throw new InvalidInputException(
+                $"'{path}' replaces the whole serving policy, but omits what is in use: {string.Join(", ", omitted)}. Add --merge to keep that, or turn it off in the file, as in \"{first}\": null."
+            );
+    }
+
+    /// <summary>Names the sections whose removal ends an experiment, monitoring or the use of a GPU, or lists withdrawn items again.</summary>
     private static IEnumerable<string> LiveSections(ServingPolicy? policy)
     {
-        if (policy?.Traffic is { Split.Count: > 0 })
-            yield return "traffic.split";
-        if (policy?.Traffic?.Canary is not null)
-            yield return "traffic.canary";
-        if (policy?.Traffic?.Bandit is not null)
-            yield return "traffic.bandit";
-        if (policy?.Traffic?.Shadow is not null)
-            yield return "traffic.shadow";
+        if (
+            policy?.Traffic
+            is { Split.Count: > 0 }
+                or { Canary: not null }
+                or { Bandit: not null }
+                or { Shadow: not null }
+        )
+            yield return "traffic";
         if (policy?.Watch is not null)
             yield return "watch";
         if (policy?.Device is not null)
             yield return "device";
+        if (policy?.Withdrawn is [_, ..])
+            yield return "withdrawn";
     }
 }

@@ -108,7 +108,7 @@ internal static class TrafficCommand
             var name = session.Get(model);
             var traffic =
                 session.Get(file) is { } path
-                    ? (await PolicyFile.ReadAsync(session, path)).Traffic
+                    ? (await PolicyFile.ReadAsync(session, path)).Policy.Traffic
                         ?? throw new InvalidInputException($"'{path}' has no section 'traffic'.")
                 : session.Get(none) ? null
                 : new TrafficPolicy { Split = [.. session.Get(split).Select(Share)] };

@@ -27,7 +27,7 @@ internal static class AutoCommand
             "oml auto customers.csv --target churned --budget 5m",
             "oml auto sales.csv --target units --time day --except revenue",
             "oml auto sales.csv --target units --time day --series store --horizon 14",
-            "oml auto receipts.csv --target units --time sold_at --step day --gaps zero --horizon 7",
+            "oml auto receipts.csv --target units --time sold_at --step day --horizon 7",
             "oml auto stores.csv --target Oslo --target Rome --time year,month --horizon 6",
             "oml auto purchases.csv --target sku --user customer --time bought",
             "oml auto photos/",
@@ -68,6 +68,10 @@ internal static class AutoCommand
             "Write the chosen configuration to a file."
         );
         var time = SplitOptions.AddTime(command);
+        var knownAt = command.Option<string?>(
+            "--known-at COLUMN",
+            "The column with the time at which each label became known. It is no input."
+        );
         var group = SplitOptions.AddGroup(command);
         var except = command.Option<string[]>(
             "--except COLUMN",
@@ -148,7 +152,7 @@ internal static class AutoCommand
             if (
                 recommendation.Read(
                     session,
-                    dataset.Id,
+                    dataset,
                     predicted[0],
                     session.Get(time),
                     session.Get(model)
@@ -187,6 +191,9 @@ internal static class AutoCommand
                         ["threshold"] = goal,
                         ["positive_class"] = session.Get(positive),
                         ["time"] = session.Get(time),
+                        ["outcomes"] = session.Get(knownAt) is { } known
+                            ? new Dictionary<string, string> { ["known_at"] = known }
+                            : null,
                         ["group"] = session.Get(group),
                         ["except"] = unused,
                         ["exclude_models"] = session.Get(excluded)?.SelectMany(SplitList).ToArray(),

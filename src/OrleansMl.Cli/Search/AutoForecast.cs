@@ -51,7 +51,7 @@ internal sealed class AutoForecast
                 "gaps",
                 command.Option<string?>(
                     "--gaps missing|zero",
-                    "For a forecast: the value of a step without a row. Default: missing."
+                    "For a forecast: the value of a step without a row. Default: zero if --step sums the rows and no column is known; otherwise missing, but many gaps are rejected."
                 )
             ),
             (

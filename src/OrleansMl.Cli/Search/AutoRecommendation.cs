@@ -52,7 +52,7 @@ internal sealed class AutoRecommendation
     /// <summary>Returns the training that the options describe, or null if they ask for another model.</summary>
     public AutoTraining? Read(
         CliSession session,
-        DatasetVersionId dataset,
+        DatasetManifest dataset,
         string item,
         string? time,
         string? model

@@ -3,11 +3,13 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;
+using OrleansMl.Core.Training.Validation;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -67,6 +69,12 @@ internal sealed class EvaluationAccumulator(
         Probabilities = output.Labels.Distinct().ToDictionary(label => label, _ => 0.0),
     };
     private readonly UnknownLabels _unmatched = new();
+    private readonly List<double> _labels = [];
+    private readonly List<(ScoredExample Example, double Label)> _doubtful = [];
+    private ImplausibleLabels? _implausible;
+
+    /// <summary>The range of a regression's training labels. An example far outside it waits for <see cref="Complete"/>.</summary>
+    public LabelRange? TrainedLabels { get; init; }
 
     /// <summary>A classifier's confusion counts, including unknown classes.</summary>
     public ConfusionCounter? Confusion { get; } =
@@ -116,10 +124,40 @@ internal sealed class EvaluationAccumulator(
 
     public void Add(ScoredExample example)
     {
-        if (TryAdd(example))
-            keys.Add(example);
-        else
-            MissingGroundTruth++;
+        if (TrainedLabels is { } range && _groundTruthValues.Number(example.Truth) is { } label)
+        {
+            _labels.Add(label);
+            if (range.IsImplausible(label))
+            {
+                _doubtful.Add(
+                    (
+                        example with
+                        {
+                            Truth = example.Truth.Clone(),
+                            Values = example.Values?.Clone(),
+                        },
+                        label
+                    )
+                );
+                return;
+            }
+        }
+
+        Score(example);
+    }
+
+    /// <summary>Scores the examples that have waited, unless the other labels show that theirs are implausible.</summary>
+    public void Complete()
+    {
+        if (_doubtful.Count == 0)
+            return;
+
+        _implausible = ImplausibleLabels.Find(Output.Name, _labels.Count, () => _labels);
+        foreach (var (example, label) in _doubtful)
+        {
+            if (_implausible?.Range.Excludes(label) is not true)
+                Score(example);
+        }
     }
 
     /// <summary>Computes all metrics, keyed by name.</summary>
@@ -163,6 +201,8 @@ internal sealed class EvaluationAccumulator(
     {
         if (_unmatched.Describe("the model", Output.Name) is { } unmatched)
             yield return unmatched;
+        if (_implausible is not null)
+            yield return _implausible.Note;
         if (PositiveClass is { } positive)
             yield return $"Precision, recall, F1 and PR AUC refer to the positive class '{positive}'.{(_categories.Length == 2 ? " The model records none, so the rarer class of the evaluated rows is used. To choose it, import the model with --positive-class." : "")}";
         if (
@@ -196,6 +236,14 @@ internal sealed class EvaluationAccumulator(
 
     private static Dictionary<string, double> AccuracyOnly(double accuracy) =>
         new() { [MetricNames.Accuracy] = accuracy };
+
+    private void Score(ScoredExample example)
+    {
+        if (TryAdd(example))
+            keys.Add(example);
+        else
+            MissingGroundTruth++;
+    }
 
     private bool TryAdd(ScoredExample example)
     {

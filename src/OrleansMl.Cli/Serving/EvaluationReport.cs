@@ -7,6 +7,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Validation;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -73,11 +74,18 @@ internal sealed class EvaluationReport
             output,
             trained,
             new ExampleKeys(version.Evaluations.ElementAtOrDefault(0))
-        );
+        )
+        {
+            TrainedLabels =
+                version.Lineage.Data?.Labels is { } labels && !ImplausibleLabels.AreKeptBy(version)
+                    ? new(labels.Low, labels.High)
+                    : null,
+        };
         await foreach (
             var example in source.PredictAsync(client, signature, output, session.Stopping)
         )
             accumulator.Add(example);
+        accumulator.Complete();
         foreach (var sentence in source.Reading)
             session.Note(sentence);
 

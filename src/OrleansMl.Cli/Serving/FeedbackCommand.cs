@@ -1,6 +1,5 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -26,9 +25,14 @@ internal static class FeedbackCommand
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "A file with a JSON array of outcomes. Use '-' to read standard input. Each outcome is an object with the prediction ID in 'prediction', or with continuous training, the application's own 'key'. As ground truth, add 'label' (the true class), 'actual' (the true number or grade) or 'spans' (the true entities), or say \"unobservable\": true. If the request had several rows, give the row's index in 'row' (default 0). As a reward for traffic experiments, add 'value' (higher is better). If you report only a 'value', you can omit the prediction ID. In that case, set 'version' to the model version and 'id' to any unique string."
+            "A file of outcomes: a JSON array, JSON Lines, or CSV with one column per field. Use '-' to read standard input. Each outcome has the prediction ID in 'prediction', or with continuous training, the application's own 'key'. As ground truth, add 'label' (the true class), 'actual' (the true number or grade) or 'spans' (the true entities), or say \"unobservable\": true. If the request had several rows, give the row's index in 'row' (default 0). As a reward for traffic experiments, add 'value' (higher is better). If you report only a 'value', you can omit the prediction ID. In that case, set 'version' to the model version and 'id' to any unique string."
         );
         var encoding = TextFiles.AddEncodingOption(command);
+        var decimalMark = command.Option<string?>(
+            "--decimal-mark MARK",
+            "The decimal separator in a CSV file: a period (.) or a comma (,). Default: detected."
+        );
+        decimalMark.AcceptOnlyFromAmong(".", ",");
         var correct = command.Option<bool>(
             "--correct",
             "Replace the outcomes that were reported earlier for the same rows."
@@ -49,7 +53,12 @@ internal static class FeedbackCommand
         return command.Runs(async session =>
         {
             var outcomes = session.Get(file) is { } path
-                ? await ReadAsync(session, path, session.Get(encoding))
+                ? await OutcomeFile.ReadAsync(
+                    session,
+                    path,
+                    session.Get(encoding),
+                    session.Get(decimalMark)?[0]
+                )
                 :
                 [
                     new OutcomeReport
@@ -72,7 +81,8 @@ internal static class FeedbackCommand
                     .Chunk(Batch)
             )
             {
-                var response = await session.Client.Models.SendFeedbackAsync(
+                // People send a file again, or a longer export of the same table.
+                var response = await session.Client.Models.SendWithoutNewIdsAsync(
                     session.Get(model),
                     batch,
                     session.Stopping
@@ -89,6 +99,10 @@ internal static class FeedbackCommand
             session.Result(total, () => Show(session, total));
             if (total.Quality?.Warning is { } warning)
                 session.Note($"warning: {warning}");
+            if (total.Quality?.Ambiguous > 0)
+                session.Note(
+                    "warning: some outcomes equal their key's last one, and counted as repeated although the key was predicted again. If they are new cases, send them with an 'id'."
+                );
             if (
                 total.Quality is null
                 && outcomes.Any(outcome =>
@@ -108,6 +122,7 @@ internal static class FeedbackCommand
             {
                 Joined = first.Joined + second.Joined,
                 Repeated = first.Repeated + second.Repeated,
+                Ambiguous = first.Ambiguous + second.Ambiguous,
                 Unknown = first.Unknown + second.Unknown,
                 Corrected = first.Corrected + second.Corrected,
                 Warning = first.Warning ?? second.Warning,
@@ -125,18 +140,5 @@ internal static class FeedbackCommand
             );
         if (Math.Max(total.Corrected, total.Quality?.Corrected ?? 0) is > 0 and var corrected)
             session.Line($"{corrected} corrected");
-    }
-
-    private static async Task<IReadOnlyList<OutcomeReport>> ReadAsync(
-        CliSession session,
-        string path,
-        string? encoding
-    )
-    {
-        var text = await TextFiles.ReadAsync(session, path, encoding);
-        return TextFiles.ReadJson(
-            () => DocumentJson.Read<IReadOnlyList<OutcomeReport>>(text),
-            $"'{path}' is not a JSON array of outcomes"
-        );
     }
 }

@@ -36,7 +36,8 @@ internal sealed partial class HubConnection : IDisposable
                 );
         _model = model;
         _transport = transport;
-        _givenToken = Setting("HF_TOKEN", options.HubToken);
+        _givenToken = Setting("HF_TOKEN", options.HubToken)
+            ?? Setting("HUGGING_FACE_HUB_TOKEN", options.HubToken);
 
         // An empty HubToken has always meant an anonymous download.
         _savedToken = (_givenToken ?? options.HubToken) is null ? ReadSavedToken() : null;

@@ -84,7 +84,7 @@ internal sealed partial class HuggingFaceHub : IDisposable
     }
 
     [GeneratedRegex(
-        @"^hf://(?<repository>\w[\w.-]*/\w[\w.-]*)/?(@(?<revision>\w\S*))?$",
+        @"^hf://(models/)?(?<repository>\w[\w.-]*/\w[\w.-]*)/?(@(?<revision>\w\S*))?$",
         RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking
     )]
     private static partial Regex Address();

@@ -56,7 +56,7 @@ public sealed record ModelImportOptions
     /// <summary>The address of the Hugging Face Hub or a mirror. The default is the environment variable <c>HF_ENDPOINT</c>, or else the public Hub.</summary>
     public string? HubEndpoint { get; init; }
 
-    /// <summary>The access token for a private or gated model, which is sent only to the Hub. The default is the environment variable <c>HF_TOKEN</c>, or else the token that <c>hf auth login</c> saved.</summary>
+    /// <summary>The access token for a private or gated model, which is sent only to the Hub. The default is the environment variable <c>HF_TOKEN</c> or <c>HUGGING_FACE_HUB_TOKEN</c>, or else the token that <c>hf auth login</c> saved.</summary>
     public string? HubToken { get; init; }
 
     /// <summary>

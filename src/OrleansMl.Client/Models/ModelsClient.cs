@@ -428,6 +428,22 @@ public sealed partial class ModelsClient : IModelsClient
         string model,
         IReadOnlyList<OutcomeReport> outcomes,
         CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(outcomes);
+        var time = _transport.Options.TimeProvider;
+        return SendWithoutNewIdsAsync(
+            model,
+            [.. outcomes.Select(outcome => ReportIds.Assign(outcome, time))],
+            cancellationToken
+        );
+    }
+
+    /// <summary>Reports outcomes that may have been sent in an earlier call, which a new ID would make those of their keys' next cases.</summary>
+    internal Task<FeedbackResult> SendWithoutNewIdsAsync(
+        string model,
+        IReadOnlyList<OutcomeReport> outcomes,
+        CancellationToken cancellationToken
     ) =>
         Path(model)
             .Add("feedback")

@@ -1,5 +1,6 @@
 using Orleans;
 using OrleansMl.Client.Grains;
+using OrleansMl.Client.Models;
 using OrleansMl.Client.Serving;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
@@ -106,12 +107,14 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
         string model,
         OutcomeReport outcome,
         CancellationToken token
-    ) =>
-        CallAsync(
-            () =>
-                grains.GetGrain<IModelTrafficGrain>(model).FeedbackAsync(new[] { outcome }, token),
+    )
+    {
+        OutcomeReport[] outcomes = [ReportIds.Assign(outcome, TimeProvider.System)];
+        return CallAsync(
+            () => grains.GetGrain<IModelTrafficGrain>(model).FeedbackAsync(outcomes, token),
             token
         );
+    }
 
     public Task<TopicSpec?> FindTopicAsync(string topic, CancellationToken token) =>
         CallAsync(() => grains.GetGrain<ITopicSettingsGrain>(topic).GetAsync(token), token);
@@ -157,7 +160,8 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
             token
         );
 
-    public Task<WorkSnapshot> SubmitSearchAsync(
+    public Task<WorkSnapshot> SubmitTaskAsync(
+        string kind,
         string task,
         string document,
         CancellationToken token
@@ -169,7 +173,7 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
                     .SubmitAsync(
                         new()
                         {
-                            Kind = Lifecycle.SharedSearches.Kind,
+                            Kind = kind,
                             Document = document,
                             Again = true,
                         },
@@ -177,6 +181,9 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
                     ),
             token
         );
+
+    public Task CancelTaskAsync(string task, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<IWorkGrain>(task).CancelAsync(token), token);
 
     public Task<WorkSnapshot> ResumeTaskAsync(string task, CancellationToken token) =>
         CallAsync(() => grains.GetGrain<IWorkGrain>(task).ResumeAsync(token), token);

@@ -126,18 +126,15 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
         CancellationToken token
     ) => client.Model(model, reference).RecommendAsync(request, token);
 
-    public Task<WorkSnapshot> SubmitSearchAsync(
+    public Task<WorkSnapshot> SubmitTaskAsync(
+        string kind,
         string task,
         string document,
         CancellationToken token
-    ) =>
-        client.Work.SubmitAsync(
-            Lifecycle.SharedSearches.Kind,
-            document,
-            task,
-            again: true,
-            cancellationToken: token
-        );
+    ) => client.Work.SubmitAsync(kind, document, task, again: true, cancellationToken: token);
+
+    public Task CancelTaskAsync(string task, CancellationToken token) =>
+        client.Work.CancelAsync(task, token);
 
     public Task<WorkSnapshot> ResumeTaskAsync(string task, CancellationToken token) =>
         client.Work.ResumeAsync(task, token);

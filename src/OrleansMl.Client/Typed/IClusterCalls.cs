@@ -79,7 +79,14 @@ internal interface IClusterCalls
         CancellationToken token
     );
 
-    Task<WorkSnapshot> SubmitSearchAsync(string task, string document, CancellationToken token);
+    Task<WorkSnapshot> SubmitTaskAsync(
+        string kind,
+        string task,
+        string document,
+        CancellationToken token
+    );
+
+    Task CancelTaskAsync(string task, CancellationToken token);
 
     Task<WorkSnapshot> ResumeTaskAsync(string task, CancellationToken token);
 

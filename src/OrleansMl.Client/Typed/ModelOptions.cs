@@ -24,7 +24,7 @@ public sealed record ModelOptions<TRow, TLabel>
 
     /// <summary>
     /// The outcome of a prediction that has none after <see cref="Wait"/>, which must then be set. Use it if only one class is reported, as
-    /// with clicks. If you do not set it, such a prediction is not learned.
+    /// with clicks. It also applies to the training rows with a null label. If you do not set it, such rows and predictions are not learned.
     /// </summary>
     public TLabel? DefaultOutcome
     {
@@ -39,8 +39,11 @@ public sealed record ModelOptions<TRow, TLabel>
     /// <summary>How many new outcomes start a cycle, from 1 to 100,000. Default: a twentieth of the rows so far, from 50 to 5,000.</summary>
     public int? MinOutcomes { get; init; }
 
-    /// <summary>Whether a prediction is stored before it is returned, so that a crash loses none. Default false.</summary>
-    public bool Durable { get; init; }
+    /// <summary>
+    /// Whether a prediction is stored before it is returned, so that a crash loses none. By default it is, but while the database is down,
+    /// it is returned with a note. With true, it then fails.
+    /// </summary>
+    public bool? Durable { get; init; }
 
     /// <summary>The fraction of the outcomes that should lie between a prediction's <c>Lower</c> and <c>Upper</c>, from 0.5 to 0.99. Only for a quantity.</summary>
     public double? Interval { get; init; }

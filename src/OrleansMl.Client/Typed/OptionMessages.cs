@@ -26,6 +26,8 @@ internal static class OptionMessages
         ("threshold", "Costs"),
         ("output_features[0].sample_weight", "Weight"),
         ("features", "Windows"),
+        ("outcomes.known_at", "KnownAt"),
+        ("outcomes", "DefaultOutcome"),
         ("output_features[0].query", "Query"),
         ("output_features[0].rate", "Rate"),
         ("output_features[0].time", "Time"),
@@ -96,7 +98,7 @@ internal static class OptionMessages
             TrainingWarningCodes.TargetLeakage =>
                 $"If '{warning.Column}' is unknown at prediction time, add it to Ignore.",
             TrainingWarningCodes.Overfitting =>
-                "Lower Iterations, add properties that identify rows to Ignore, or add rows.",
+                "Add properties that identify rows to Ignore, or add rows. If you set Iterations, lower it.",
             TrainingWarningCodes.TrainTestOverlap =>
                 "Remove the duplicates, or set Splits.Group so that the rows of one entity stay in one split.",
             TrainingWarningCodes.BiasedSplit =>

@@ -263,6 +263,9 @@ internal sealed partial class Predictor<TRow, TLabel>(
                 "Continuous training has not computed a calibration yet, so there is no interval, and probabilities are the model's own."
             );
 
+        for (var row = 0; response.IsUnstored && row < rows.Count; row++)
+            notes.Add(row, "storage", InferenceResponse.UnstoredNote);
+
         var predictions = served.Labels.Read(response, rows.Count, notes, calibration);
         foreach (var (subject, note) in notes.BySubject?.AsEnumerable() ?? [])
             WarnOnce(served, subject, note);

@@ -53,7 +53,7 @@ internal sealed class TrainingColumns<TRow>
                 _columns.Add(Require(selected, readers));
             else if (only is not null)
                 Notes.Add($"{member.Place} is left out, because no option names it.");
-            else if (member.Name == Roles.Weight?.Name)
+            else if (member.Name == Roles.Weight?.Name || member.Name == Roles.KnownAt?.Name)
                 _columns.Add(member);
             else if (!IsIgnored(member) && Choose(member, readers))
                 continue;
@@ -66,12 +66,18 @@ internal sealed class TrainingColumns<TRow>
         }
 
         CheckSplits();
-        var inputs = _columns.FindAll(column => !Excluded.Contains(column.Column));
+        var inputs = _columns.FindAll(column =>
+            !Excluded.Contains(column.Column) && column.Name != Roles.KnownAt?.Name
+        );
         if (readers is not null && inputs.FindAll(readers.IsSourceComputedFrom) is [_, ..] sources)
             Warn(
                 $"The label {label!.Place} is computed from {List(sources)}. Add each one that is unknown at prediction time to Ignore."
             );
-        foreach (var member in ignored)
+        foreach (
+            var member in Roles.KnownAt is { } known
+                ? ignored.UnionBy([known], each => each.Name)
+                : ignored
+        )
         {
             if (
                 inputs

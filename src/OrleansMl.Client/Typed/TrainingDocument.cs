@@ -102,7 +102,7 @@ internal static class TrainingDocument
             { } inputs
         )
             document["input_features"] = inputs;
-        Join(document, model, columns);
+        AddTimes(document, model, columns);
         document["cross_validation"] = options.Folds;
 
         if (options.Kind is ModelKind.Trees)
@@ -200,23 +200,37 @@ internal static class TrainingDocument
             ["threshold"] = threshold,
             ["except"] = Excluded(columns),
         };
-        Join(document, model, columns);
+        AddTimes(document, model, columns);
         return Write(document, options.Yaml);
     }
 
     private static JsonArray? Excluded<TRow>(TrainingColumns<TRow> columns) =>
         columns.Excluded.Count == 0 ? null : [.. columns.Excluded.Select(JsonNode (name) => name)];
 
-    private static void Join<TRow>(JsonObject document, string model, TrainingColumns<TRow> columns)
+    private static void AddTimes<TRow>(
+        JsonObject document,
+        string model,
+        TrainingColumns<TRow> columns
+    )
     {
-        if (columns.Windows?.For(model) is not { } events)
-            return;
-
-        document["time"] = events.Time.Column;
-        document["features"] = new JsonArray([
-            .. events.Views.Select(JsonNode (view) => view.Name),
-        ]);
+        var silence = columns.Options.DefaultOutcome;
+        document["time"] = columns.Roles.Time?.Column;
+        document["outcomes"] = Section(
+            ("known_at", columns.Roles.KnownAt?.Column),
+            ("wait", silence is { Wait: var wait } ? Duration(wait) : null),
+            ("default", silence?.Label)
+        );
+        if (columns.Windows?.For(model) is { } events)
+            document["features"] = new JsonArray([
+                .. events.Views.Select(JsonNode (view) => view.Name),
+            ]);
     }
+
+    // A duration has at most six digits.
+    public static string Duration(TimeSpan span) =>
+        span.TotalSeconds < 1e6
+            ? Invariant($"{(long)span.TotalSeconds}s")
+            : Invariant($"{(long)span.TotalMinutes}m");
 
     private static JsonObject? Threshold(RowMember label, ErrorCosts? costs) =>
         costs switch
@@ -247,6 +261,7 @@ internal static class TrainingDocument
             (nameof(options.Costs), options.Costs is not null, ["output_features", "threshold"]),
             (nameof(options.Weight), options.Weight is not null, ["output_features"]),
             (nameof(options.Windows), options.Windows.Count > 0, ["features", "time"]),
+            (nameof(options.KnownAt), options.KnownAt is not null, ["outcomes", "time"]),
         ];
         var own = KeysOf(options.Yaml);
         foreach (var (option, isSet, keys) in conflicts)
@@ -292,7 +307,7 @@ internal static class TrainingDocument
             ["output_features"] = new JsonArray(output.DeepClone()),
         };
 
-    private static JsonObject? Section(params (string Key, JsonNode? Value)[] entries) =>
+    public static JsonObject? Section(params (string Key, JsonNode? Value)[] entries) =>
         Array.FindAll(entries, entry => entry.Value is not null) is [_, ..] given
             ? new JsonObject(given.Select(entry => KeyValuePair.Create(entry.Key, entry.Value)))
             : null;

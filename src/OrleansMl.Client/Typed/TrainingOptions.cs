@@ -43,7 +43,7 @@ public sealed record TrainingOptions<TRow>
     /// <summary>How rows are assigned to training, validation and test, for example by time. Default: at random.</summary>
     public SplitPolicy? Splits { get; init; }
 
-    /// <summary>What the errors of a bool label cost. <c>Value</c> is then true above the probability that gives the lowest total cost. Default: above 0.5.</summary>
+    /// <summary>What the errors of a bool label cost. <c>Value</c> is then true above the probability with the lowest expected cost. Default: above 0.5.</summary>
     public ErrorCosts? Costs { get; init; }
 
     /// <summary>The property that says how much a row counts in training, a number of at least 0. It is no input. Only for trees and linear models.</summary>
@@ -52,8 +52,14 @@ public sealed record TrainingOptions<TRow>
     /// <summary>The property that identifies a row, such as an order number. It is no input, and decides the row's split.</summary>
     public Expression<Func<TRow, object?>>? Key { get; init; }
 
-    /// <summary>The property that says when a row happened, for <see cref="Windows"/>.</summary>
+    /// <summary>
+    /// The property that says when a row happened, for <see cref="Windows"/> and to find the rows whose labels are still arriving. The model
+    /// reads only its cycles, such as the weekday and the hour.
+    /// </summary>
     public Expression<Func<TRow, object?>>? Time { get; init; }
+
+    /// <summary>The property that says when a row's label became known, and is null until then. It needs <see cref="Time"/>, and is no input.</summary>
+    public Expression<Func<TRow, object?>>? KnownAt { get; init; }
 
     /// <summary>
     /// Inputs that summarize earlier rows. They need <see cref="Key"/> and <see cref="Time"/>. The training rows are their history, and each row
@@ -75,6 +81,9 @@ public sealed record TrainingOptions<TRow>
 
     /// <summary>The properties that are uploaded even if they are no inputs.</summary>
     internal IReadOnlyList<Expression<Func<TRow, object?>>> Keep { get; init; } = [];
+
+    /// <summary>The label of a row that has none after a waiting time.</summary>
+    internal (TimeSpan Wait, string Label)? DefaultOutcome { get; init; }
 
     internal bool HasKind => _kind is not null;
 }

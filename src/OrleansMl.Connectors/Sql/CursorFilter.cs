@@ -8,7 +8,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Connectors.Sql;
 
-/// <summary>Selects the rows of a query that earlier syncs have not imported.</summary>
+/// <summary>Selects the rows of a query that earlier syncs have not imported, or not in their current state.</summary>
 internal sealed class CursorFilter
 {
     private const int DefaultLookback = 10_000;
@@ -16,11 +16,12 @@ internal sealed class CursorFilter
     private readonly SqlQuery _query;
     private readonly SourceRequest _request;
     private readonly int _ordinal;
-    private readonly int[] _identity;
+    private readonly IReadOnlyList<string>? _key;
+    private readonly int[] _keyOrdinals;
+    private readonly int[] _allOrdinals;
     private readonly XxHash3 _hash = new();
+    private readonly Dictionary<string, bool> _isUnique = [];
     private SourcePosition? _position;
-    private long _late;
-    private long _changed;
     private long _absent;
 
     public CursorFilter(SqlQuery query, SourceRequest request)
@@ -28,11 +29,9 @@ internal sealed class CursorFilter
         _query = query;
         _request = request;
         _ordinal = query.OrdinalOf(request.Source.Cursor!, "cursor");
-        _identity =
-        [
-            .. request.Source.Key?.Select(name => query.OrdinalOf(name, "key"))
-                ?? Enumerable.Range(0, query.Columns.Count),
-        ];
+        _key = request.Source.Key;
+        _keyOrdinals = [.. _key?.Select(name => query.OrdinalOf(name, "key")) ?? [0]];
+        _allOrdinals = [.. Enumerable.Range(0, query.Columns.Count)];
 
         if (Column.Type is not (SqlType.Integer or SqlType.BigInteger or SqlType.Timestamp))
             throw new InvalidInputException(
@@ -40,32 +39,34 @@ internal sealed class CursorFilter
             );
     }
 
+    /// <inheritdoc cref="ISourceContent.ReplacementKey"/>
+    public IReadOnlyList<string>? ReplacementKey { get; private set; }
+
     private SqlColumn Column => _query.Columns[_ordinal];
 
     private string QuotedName => _query.Dialect.Quote(Column.Name);
 
     public SourcePosition? GetPosition() => _position;
 
+    /// <exception cref="InvalidInputException">Appending these rows would leave the dataset incomplete or outdated.</exception>
     public IEnumerable<SqlValue[]> ReadNewRows(CancellationToken cancellationToken)
     {
-        var previous = CursorWindow.Deserialize(_request.Position);
+        var hasKey = _key is not null;
+        var previous = CursorWindow.Deserialize(_request.Position, hasKey);
         var below = previous.Floor is { } floor
             ? _query.Count(Compare("<", floor), cancellationToken)
             : 0;
-        _late = below - previous.RowsBelow;
+        if (below > previous.RowsBelow)
+            throw new InvalidInputException(
+                $"{Plurals.Count(below - previous.RowsBelow, "row has", "rows have")} arrived with a value of '{Column.Name}' older than the lookback. Run a full sync (--full), with a larger --lookback if rows can be that late."
+            );
 
-        var imported = previous.Marks.CountBy(mark => mark).ToDictionary();
-        var changed =
-            _request.Source.Key is null && imported.Count > 0
-                ? CountChangedRows(previous, new(imported), cancellationToken)
-                : [];
-        _changed = changed.Values.Sum();
-        Dictionary<long, int> unseenChanges = new(changed);
-
+        var rows = new WindowComparison(previous, hasKey);
         var next = new CursorWindow(
             _request.Source.Lookback ?? DefaultLookback,
             previous.Floor,
-            Math.Min(below, previous.RowsBelow)
+            below,
+            hasKey
         );
         var condition = previous.Floor is { } from
             ? $"{Compare(">=", from)} OR {QuotedName} IS NULL"
@@ -77,25 +78,35 @@ internal sealed class CursorFilter
                 continue;
 
             next.Add(mark);
-            if (!TryTake(imported, mark) && !TryTake(unseenChanges, mark.Cursor))
+            if (rows.Add(mark))
                 yield return row;
         }
 
-        // A row can return, for example when a table is reloaded, and must not be imported again then.
-        _absent = 0;
-        foreach (
-            var gone in imported.Where(each => each.Value > 0).GroupBy(each => each.Key.Cursor)
-        )
-        {
-            var absent = gone.Sum(each => each.Value) - changed.GetValueOrDefault(gone.Key);
-            if (absent <= 0)
-                continue;
+        // An updated row leaves its place, and a row that was deleted earlier is still in the dataset.
+        var hasLostRows =
+            rows.Vanished.Any()
+            || below < previous.RowsBelow
+            || below + rows.UnchangedRows < _request.Parent?.Rows;
+        var replacesByKey =
+            _key is not null
+            && !_request.Position.IsEmpty
+            && hasLostRows
+            && rows.OtherRows > 0
+            && IsUnique(_key, cancellationToken);
+        if (rows.UnchangedRows == 0 && MayBeRefilled(rows, below, replacesByKey))
+            throw new InvalidInputException(
+                "All of the newest imported rows have changed or are gone, so the table may have been emptied and filled again. Run a full sync (--full). If a column changes at every run, leave it out of the query."
+            );
+        if (!hasKey)
+            RequireNoMovedRows(rows, cancellationToken);
+        ReplacementKey = replacesByKey ? _key : FindKeyOfChangedRows(rows, cancellationToken);
 
-            // It is not known which of these marks belong to the changed rows, so all are kept.
-            _absent += absent;
-            foreach (var mark in gone.SelectMany(each => Enumerable.Repeat(each.Key, each.Value)))
-                next.Add(mark, isInSource: false);
-        }
+        // A row can return, for example when a table is reloaded, and must not be imported again then.
+        var absent = rows
+            .Vanished.Where(mark => !rows.IsChanged(mark) && !(replacesByKey && rows.IsMoved(mark)))
+            .ToList();
+        absent.ForEach(mark => next.Add(mark, isInSource: false));
+        _absent = absent.Count;
         _position = new SourcePosition(
             next.Serialize(),
             $"{Column.Name} up to {Format(next.Highest)}"
@@ -104,68 +115,59 @@ internal sealed class CursorFilter
 
     public IEnumerable<string> Notes()
     {
-        if (_late > 0)
-            yield return $"warning: {Plurals.Count(_late, "row is", "rows are")} missing from the dataset after arriving with a value of '{Column.Name}' older than the lookback; run a full sync (--full), and consider a larger --lookback";
-
-        if (_changed > 0)
-            yield return $"warning: {Plurals.Count(_changed, "imported row")} changed without a new value of '{Column.Name}'; the dataset keeps the earlier values until a full sync (--full); if new rows can replace others with the same cursor value, add --key";
-
         if (_absent > 0)
-            yield return $"warning: {Plurals.Count(_absent, "imported row was", "imported rows were")} deleted or got a new value of '{Column.Name}'; the dataset keeps the earlier rows until a full sync (--full)";
+            yield return $"warning: {Plurals.Count(_absent, "imported row is", "imported rows are")} no longer in the query's result; the dataset keeps them until a full sync (--full)";
     }
 
-    private static bool TryTake<T>(Dictionary<T, int> counts, T key)
-        where T : notnull
+    // Replacing only some of a smaller table's rows would mix two generations of IDs.
+    private static bool MayBeRefilled(WindowComparison rows, long below, bool replacesByKey)
     {
-        if (!counts.TryGetValue(key, out var count) || count == 0)
-            return false;
+        return below > 0
+            ? !rows.Vanished.Any(rows.IsMoved)
+            : rows.Vanished.Any(IsReplaced) && !rows.Vanished.All(IsReplaced);
 
-        counts[key] = count - 1;
-        return true;
+        bool IsReplaced(RowMark mark) =>
+            rows.IsChanged(mark) || (replacesByKey && rows.IsMoved(mark));
     }
 
-    /// <summary>Without a key, an updated row looks new. It is recognized because a row with the same cursor value has disappeared.</summary>
-    private Dictionary<long, int> CountChangedRows(
-        CursorWindow previous,
-        Dictionary<RowMark, int> imported,
+    // A table whose rows are all gone is a staging table, whose next batch may well repeat the first column.
+    private void RequireNoMovedRows(WindowComparison rows, CancellationToken cancellationToken)
+    {
+        var first = _query.Columns[0].Name;
+        if (
+            rows.UnchangedRows > 0
+            && rows.Vanished.Any(rows.IsMoved)
+            && IsUnique([first], cancellationToken)
+        )
+            throw new InvalidInputException(
+                $"An imported row is gone, and its '{first}' has returned with a new value of '{Column.Name}'. Run a full sync (--full) with --key {first}, so that such updates replace their rows. To keep every state, also add --key {Column.Name}."
+            );
+    }
+
+    /// <summary>Returns the columns that identify the rows that changed without a new cursor value; null if none did.</summary>
+    private List<string>? FindKeyOfChangedRows(
+        WindowComparison rows,
         CancellationToken cancellationToken
     )
     {
-        var unknown = imported
-            .Keys.Select(mark => mark.Cursor)
-            .Distinct()
-            .ToDictionary(cursor => cursor, _ => 0);
+        if (rows.Vanished.Where(rows.IsChanged).Take(1).ToList() is not [var changed])
+            return null;
 
-        // The range ends one step later, because SQL Server's timestamps are finer than the cursor.
-        var range = Compare(">=", unknown.Keys.Min());
-        if (
-            previous.Highest
-            < (Column.Type is SqlType.Timestamp ? DatasetDates.Latest : long.MaxValue)
-        )
-            range += $" AND {Compare("<=", previous.Highest + 1)}";
+        List<string> columns = [.. (_key ?? []).Union([Column.Name])];
+        return IsUnique(columns, cancellationToken)
+            ? columns
+            : throw new InvalidInputException(
+                $"A row with '{Column.Name}' = {Format(changed.Cursor)} was changed or replaced, and cannot be distinguished from others. Run a full sync (--full) with --key set to the columns that identify a row."
+            );
+    }
 
-        foreach (var mark in _query.Read(range, cancellationToken).Select(MarkOf))
-        {
-            if (!TryTake(imported, mark) && unknown.TryGetValue(mark.Cursor, out var count))
-                unknown[mark.Cursor] = count + 1;
-        }
-
-        Dictionary<long, int> changed = [];
-        foreach (
-            var gone in imported
-                .Where(each => each.Value > 0)
-                .GroupBy(each => each.Key.Cursor, each => each.Value)
-        )
-        {
-            if (unknown[gone.Key] > gone.Sum())
-                throw new InvalidInputException(
-                    $"Among the rows with '{Column.Name}' = {Format(gone.Key)}, some are new and others were changed or deleted, and they cannot be distinguished. Run a full sync (--full) with --key set to the columns that identify a row."
-                );
-
-            if (unknown[gone.Key] > 0)
-                changed[gone.Key] = unknown[gone.Key];
-        }
-        return changed;
+    // Each pass of an import would otherwise group the whole result again.
+    private bool IsUnique(IEnumerable<string> columns, CancellationToken cancellationToken)
+    {
+        var list = string.Join(", ", columns.Select(_query.Dialect.Quote));
+        if (!_isUnique.TryGetValue(list, out var isUnique))
+            _isUnique[list] = isUnique = _query.CountRepeated(list, cancellationToken) == 0;
+        return isUnique;
     }
 
     private RowMark MarkOf(SqlValue[] row)
@@ -175,8 +177,13 @@ internal sealed class CursorFilter
                 $"cursor: expected a value of '{Column.Name}' in every row, got NULL or a value out of range. Exclude such rows in the query, or choose another cursor."
             );
 
+        return new RowMark(cursor, Hash(row, _keyOrdinals), Hash(row, _allOrdinals));
+    }
+
+    private ulong Hash(SqlValue[] row, int[] ordinals)
+    {
         _hash.Reset();
-        foreach (var ordinal in _identity)
+        foreach (var ordinal in ordinals)
         {
             var value = row[ordinal];
             _hash.Append(
@@ -187,7 +194,7 @@ internal sealed class CursorFilter
             );
             _hash.Append(MemoryMarshal.AsBytes(value.Text.AsSpan()));
         }
-        return new RowMark(cursor, _hash.GetCurrentHashAsUInt64());
+        return _hash.GetCurrentHashAsUInt64();
     }
 
     private string Compare(string comparison, long cursor) =>

@@ -8,13 +8,14 @@ namespace OrleansMl.Connectors.Sql;
 /// The position of a sync: the marks of all imported rows from <see cref="Floor"/> upwards. The next sync reads that range again and skips
 /// these rows. Remembering only the highest cursor would lose ties, and rows whose transaction committed after a later one.
 /// </summary>
-internal sealed class CursorWindow(int lookback, long? floor, long rowsBelow)
+internal sealed class CursorWindow(int lookback, long? floor, long rowsBelow, bool hasKey)
 {
     private const byte FormatVersion = 1;
     private const int MinTrimInterval = 1_000;
 
     private readonly List<(RowMark Mark, bool IsInSource)> _rows = [];
     private int _trimAt = lookback + MinTrimInterval;
+    private bool _hasSecondHashes = true;
 
     /// <summary>Null while the window holds every row. It never decreases.</summary>
     public long? Floor { get; private set; } = floor;
@@ -26,10 +27,10 @@ internal sealed class CursorWindow(int lookback, long? floor, long rowsBelow)
 
     public IEnumerable<RowMark> Marks => _rows.Select(row => row.Mark);
 
-    public static CursorWindow Deserialize(ReadOnlyMemory<byte> state)
+    public static CursorWindow Deserialize(ReadOnlyMemory<byte> state, bool hasKey)
     {
         if (state.IsEmpty)
-            return new CursorWindow(0, floor: null, 0);
+            return new CursorWindow(0, floor: null, 0, hasKey);
 
         using var reader = new BinaryReader(new MemoryStream(state.ToArray()));
         if (reader.ReadByte() != FormatVersion)
@@ -40,17 +41,29 @@ internal sealed class CursorWindow(int lookback, long? floor, long rowsBelow)
         var window = new CursorWindow(
             0,
             reader.ReadBoolean() ? reader.ReadInt64() : null,
-            reader.ReadInt64()
+            reader.ReadInt64(),
+            hasKey
         );
         var cursor = 0L;
         for (var count = reader.ReadInt32(); count > 0; count--)
         {
             cursor = unchecked(cursor + reader.Read7BitEncodedInt64());
-            window._rows.Add((new RowMark(cursor, reader.ReadUInt64()), true));
+            var hash = reader.ReadUInt64();
+            window._rows.Add((hasKey ? new(cursor, hash, 0) : new(cursor, 0, hash), true));
             window.Highest = cursor;
         }
+
+        window._hasSecondHashes = reader.BaseStream.Position < state.Length;
+        if (!window._hasSecondHashes)
+            return window;
+
+        foreach (ref var row in CollectionsMarshal.AsSpan(window._rows))
+            row.Mark = window.WithSecondHash(row.Mark, reader.ReadUInt64());
         return window;
     }
+
+    /// <summary>Returns a mark as this window would hold it, without a hash that its release did not store.</summary>
+    public RowMark AsStored(RowMark mark) => _hasSecondHashes ? mark : WithSecondHash(mark, 0);
 
     /// <summary>Adds rows in any order, in bounded memory.</summary>
     public void Add(RowMark mark, bool isInSource = true)
@@ -80,14 +93,21 @@ internal sealed class CursorWindow(int lookback, long? floor, long rowsBelow)
         writer.Write(_rows.Count);
 
         var previous = 0L;
-        foreach (var (cursor, hash) in Marks)
+        foreach (var (cursor, key, values) in Marks)
         {
             writer.Write7BitEncodedInt64(unchecked(cursor - previous));
-            writer.Write(hash);
+            writer.Write(hasKey ? key : values);
             previous = cursor;
         }
+
+        // The second hashes come last, where earlier releases do not read.
+        foreach (var mark in Marks)
+            writer.Write(hasKey ? mark.Values : mark.Key);
         return stream.ToArray();
     }
+
+    private RowMark WithSecondHash(RowMark mark, ulong hash) =>
+        hasKey ? mark with { Values = hash } : mark with { Key = hash };
 
     // Rows with the same cursor value stay or leave together.
     private void Trim()

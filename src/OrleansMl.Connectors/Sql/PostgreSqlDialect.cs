@@ -14,6 +14,9 @@ internal sealed class PostgreSqlDialect : SqlDialect
         new DateTime(2000, 1, 1, 0, 0, 0, DateTimeKind.Utc)
     );
 
+    // Money is a count of the smallest unit of lc_monetary, such as a yen, but Npgsql always takes it for cents.
+    private decimal _moneyUnit;
+
     public override string Quote(string identifier) =>
         $"\"{identifier.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
@@ -92,6 +95,9 @@ internal sealed class PostgreSqlDialect : SqlDialect
             .Range(0, names.Length)
             .Where(i => names[i] is UnknownType)
             .ToDictionary(i => i, ((NpgsqlDataReader)reader).GetDataTypeOID);
+        var hasMoney = (await reader.GetColumnSchemaAsync(cancellationToken)).Any(column =>
+            ((Npgsql.Schema.NpgsqlDbColumn)column).PostgresType.Name is Money
+        );
         await reader.CloseAsync();
 
         foreach (var (ordinal, oid) in unknown)
@@ -100,6 +106,14 @@ internal sealed class PostgreSqlDialect : SqlDialect
             command.CommandText = "SELECT pg_catalog.format_type($1::oid, NULL)";
             command.Parameters.Add(new NpgsqlParameter<long> { TypedValue = oid });
             names[ordinal] = (string)(await command.ExecuteScalarAsync(cancellationToken))!;
+        }
+
+        if (hasMoney)
+        {
+            await using var command = session.CreateCommand();
+            command.CommandText = "SELECT pg_catalog.scale(0::money::numeric)";
+            var scale = (int)(await command.ExecuteScalarAsync(cancellationToken))!;
+            _moneyUnit = new decimal(1, 0, 0, isNegative: false, (byte)scale);
         }
         return names;
     }
@@ -139,11 +153,12 @@ internal sealed class PostgreSqlDialect : SqlDialect
                 ReadNumeric
             ),
             Money => new(SqlType.Decimal, (reader, i) =>
-                SqlValue.Of(reader.GetDecimal(i).ToString(CultureInfo.InvariantCulture))
-            )
-            {
-                Note = "was read with two decimal places",
-            },
+                SqlValue.Of(
+                    (decimal.Truncate(reader.GetDecimal(i) * 100) * _moneyUnit).ToString(
+                        CultureInfo.InvariantCulture
+                    )
+                )
+            ),
             "date" => new(SqlType.Timestamp, (reader, i) =>
                 SinceEpoch((Int128)reader.GetInt32(i) * TimeSpan.MicrosecondsPerDay)
             ),

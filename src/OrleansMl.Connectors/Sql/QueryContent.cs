@@ -25,6 +25,8 @@ internal sealed class QueryContent(SqlQuery query, SourceRequest source)
     public IReadOnlyList<string> Notes =>
         [.. _converters.SelectMany(column => column.Notes()), .. _cursor?.Notes() ?? []];
 
+    public IReadOnlyList<string>? ReplacementKey => _cursor?.ReplacementKey;
+
     public SourcePosition? GetPosition() => _cursor?.GetPosition();
 
     public IReadOnlyList<DatasetColumn> Plan(DatasetImportRequest request)

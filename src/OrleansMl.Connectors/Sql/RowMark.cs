@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Connectors.Sql;
 
-/// <summary>Identifies a row by its cursor value and a hash of its key, or of all its values.</summary>
+/// <summary>Identifies one state of a row.</summary>
+/// <param name="Key">The hash of its key. Without a key, that of its first column, which is usually its ID.</param>
+/// <param name="Values">The hash of all its values.</param>
 [StructLayout(LayoutKind.Auto)]
-internal readonly record struct RowMark(long Cursor, ulong Hash);
+internal readonly record struct RowMark(long Cursor, ulong Key, ulong Values);

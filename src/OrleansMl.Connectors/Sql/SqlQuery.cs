@@ -79,16 +79,15 @@ internal sealed class SqlQuery(
             cancellationToken
         );
 
-    public long Count(string condition, CancellationToken cancellationToken)
-    {
-        var count = new SqlColumn(SqlType.Integer, (reader, i) => SqlValue.Of(reader.GetInt64(i)));
-        return Read(
-                $"SELECT {Dialect.CountRows} FROM {Table} WHERE {condition}",
-                [count],
-                cancellationToken
-            )
-            .Sum(row => row[0].Integer);
-    }
+    public long Count(string condition, CancellationToken cancellationToken) =>
+        CountRowsOf($"{Table} WHERE {condition}", cancellationToken);
+
+    /// <summary>Counts the values that several rows have in a list of quoted columns.</summary>
+    public long CountRepeated(string columns, CancellationToken cancellationToken) =>
+        CountRowsOf(
+            $"(SELECT 1 AS one FROM {Table} GROUP BY {columns} HAVING COUNT(*) > 1) AS repeated",
+            cancellationToken
+        );
 
     public int OrdinalOf(string name, string option)
     {
@@ -139,6 +138,13 @@ internal sealed class SqlQuery(
         {
             // Abandoning a query makes it fail, which must not hide the reason for abandoning it.
         }
+    }
+
+    private long CountRowsOf(string source, CancellationToken cancellationToken)
+    {
+        var count = new SqlColumn(SqlType.Integer, (reader, i) => SqlValue.Of(reader.GetInt64(i)));
+        return Read($"SELECT {Dialect.CountRows} FROM {source}", [count], cancellationToken)
+            .Sum(row => row[0].Integer);
     }
 
     private IEnumerable<SqlValue[]> Read(

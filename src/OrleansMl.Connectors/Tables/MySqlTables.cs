@@ -9,13 +9,13 @@ internal sealed class MySqlTables : TableDialect
 {
     private const int MaxKeyCharacters = 765;
 
-    public override string Stage => "oml_staged_scores";
-
     public override int MaxNameBytes => 64;
 
     // Otherwise, the server could truncate values with only a warning, and replace a key of 0 with a generated one.
     // This also clears NO_BACKSLASH_ESCAPES, which the driver's escaping does not expect.
     public override string Settings => "SET sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO'";
+
+    public override string Temporary(string name) => name;
 
     public override bool IsMissingTable(DbException error) =>
         error is MySqlException { ErrorCode: MySqlErrorCode.NoSuchTable };
@@ -40,8 +40,8 @@ internal sealed class MySqlTables : TableDialect
 
     // The outer join drops NOT NULL and automatic timestamps, which could replace a missing value.
     // Servers with sql_require_primary_key also require one of temporary tables.
-    public override string CreateStage(string table, string selection) =>
-        $"CREATE TEMPORARY TABLE {Stage} (PRIMARY KEY (oml_row)) AS SELECT {selection}, {long.MaxValue} AS oml_row FROM (SELECT 1) one LEFT JOIN {table} t ON FALSE LIMIT 0";
+    public override string CreateStage(string stage, string table, string selection) =>
+        $"CREATE TEMPORARY TABLE {stage} (PRIMARY KEY (oml_row)) AS SELECT {selection}, {long.MaxValue} AS oml_row FROM (SELECT 1) one LEFT JOIN {table} t ON FALSE LIMIT 0";
 
     public override string AsText(DestinationColumn column) => $"CAST({column.Name} AS CHAR)";
 

@@ -9,12 +9,12 @@ namespace OrleansMl.Connectors.Tables;
 
 internal sealed class PostgreSqlTables : TableDialect
 {
-    public override string Stage => "pg_temp.oml_staged_scores";
-
     public override int MaxNameBytes => 63;
 
     public override string Settings =>
         "SET LOCAL datestyle = ISO; SET LOCAL extra_float_digits = 3";
+
+    public override string Temporary(string name) => $"pg_temp.{name}";
 
     public override bool IsMissingTable(DbException error) =>
         error.SqlState is PostgresErrorCodes.UndefinedTable;
@@ -37,30 +37,32 @@ internal sealed class PostgreSqlTables : TableDialect
 
     public override string Lock(long id) => Invariant($"SELECT 1 FROM pg_advisory_xact_lock({id})");
 
-    public override string CreateStage(string table, string selection) =>
-        $"CREATE TEMPORARY TABLE {Stage} ON COMMIT DROP AS SELECT {selection}, 0::bigint AS oml_row FROM {table} t WITH NO DATA";
+    public override string CreateStage(string stage, string table, string selection) =>
+        $"CREATE TEMPORARY TABLE {stage} ON COMMIT DROP AS SELECT {selection}, 0::bigint AS oml_row FROM {table} t WITH NO DATA";
 
     public override string AsText(DestinationColumn column) => $"{column.Name}::text";
 
     // Autovacuum never analyzes temporary tables, and the join's plan depends on their size.
+    public override string Analyze(string stage) => $"ANALYZE {stage}; ";
+
     public override string Update(
         string table,
         string staged,
         string match,
         IEnumerable<string> assignments
-    ) =>
-        $"ANALYZE {Stage}; UPDATE {table} t SET {string.Join(", ", assignments)} FROM {staged} s WHERE {match}";
+    ) => $"UPDATE {table} t SET {string.Join(", ", assignments)} FROM {staged} s WHERE {match}";
 
     // COPY parses each value as the column's own type, whatever that is.
     public override async Task StageAsync(
         TableSession session,
+        string stage,
         IReadOnlyList<DestinationColumn> columns,
         IReadOnlyList<object?[]> rows
     )
     {
         var connection = (NpgsqlConnection)session.Connection;
         await using var copy = await connection.BeginTextImportAsync(
-            $"COPY {Stage} FROM STDIN (FORMAT csv)",
+            $"COPY {stage} FROM STDIN (FORMAT csv)",
             session.CancellationToken
         );
         foreach (var row in rows)

@@ -12,11 +12,11 @@ internal sealed class SqlServerTables : TableDialect
     private const int InvalidObjectName = 208;
     private const int MaxKeyCharacters = 450;
 
-    public override string Stage => "#oml_staged_scores";
-
     public override int MaxNameBytes => 128;
 
     public override string Settings => "SET XACT_ABORT ON; SET ANSI_WARNINGS ON";
+
+    public override string Temporary(string name) => $"#{name}";
 
     public override bool IsMissingTable(DbException error) =>
         error is SqlException { Number: InvalidObjectName };
@@ -43,8 +43,8 @@ internal sealed class SqlServerTables : TableDialect
         $"IF OBJECT_ID(N'{table.Replace("'", "''", StringComparison.Ordinal)}') IS NULL CREATE TABLE {table} ({definition})";
 
     // The join keeps SELECT INTO from copying an IDENTITY property.
-    public override string CreateStage(string table, string selection) =>
-        $"SELECT TOP 0 {selection}, CAST(0 AS bigint) AS oml_row INTO {Stage} FROM (SELECT 1 AS n) one LEFT JOIN {table} t ON 1 = 0";
+    public override string CreateStage(string stage, string table, string selection) =>
+        $"SELECT TOP 0 {selection}, CAST(0 AS bigint) AS oml_row INTO {stage} FROM (SELECT 1 AS n) one LEFT JOIN {table} t ON 1 = 0";
 
     // Style 3 is the lossless one for floats, and 126 for dates and money.
     public override string AsText(DestinationColumn column) =>

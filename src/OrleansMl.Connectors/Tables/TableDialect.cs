@@ -12,9 +12,6 @@ internal abstract class TableDialect
     private const int MaxParameters = 2_000;
     private const int MaxCharacters = 500_000;
 
-    /// <summary>The session's temporary table.</summary>
-    public abstract string Stage { get; }
-
     public abstract int MaxNameBytes { get; }
 
     /// <summary>Sets what conversions depend on.</summary>
@@ -27,6 +24,9 @@ internal abstract class TableDialect
             ConnectionType.MySql => Integration.MySql.Use<TableDialect>(() => new MySqlTables()),
             _ => Integration.SqlServer.Use<TableDialect>(() => new SqlServerTables()),
         };
+
+    /// <summary>Returns how statements refer to one of the session's temporary tables.</summary>
+    public abstract string Temporary(string name);
 
     public abstract bool IsMissingTable(DbException error);
 
@@ -44,10 +44,13 @@ internal abstract class TableDialect
     public virtual string CreateTable(string table, string definition) =>
         $"CREATE TABLE IF NOT EXISTS {table} ({definition})";
 
-    /// <summary>Creates <see cref="Stage"/> with the types of the selected columns, followed by the 64-bit <c>oml_row</c>.</summary>
-    public abstract string CreateStage(string table, string selection);
+    /// <summary>Creates a temporary table with the types of the selected columns, followed by the 64-bit <c>oml_row</c>.</summary>
+    public abstract string CreateStage(string stage, string table, string selection);
 
     public abstract string AsText(DestinationColumn column);
+
+    /// <summary>Returns what must precede the first statement that joins a filled temporary table.</summary>
+    public virtual string Analyze(string stage) => "";
 
     public abstract string Update(
         string table,
@@ -58,6 +61,7 @@ internal abstract class TableDialect
 
     public virtual async Task StageAsync(
         TableSession session,
+        string stage,
         IReadOnlyList<DestinationColumn> columns,
         IReadOnlyList<object?[]> rows
     )
@@ -80,7 +84,7 @@ internal abstract class TableDialect
                 && characters < MaxCharacters
             );
 
-            command.CommandText = $"INSERT INTO {Stage} VALUES {string.Join(',', tuples)}";
+            command.CommandText = $"INSERT INTO {stage} VALUES {string.Join(',', tuples)}";
             await command.ExecuteNonQueryAsync(session.CancellationToken);
         }
     }

@@ -38,6 +38,7 @@ internal sealed class TableScoreWriter(
         ResolvedConnection connection,
         ScoringDestination destination,
         DatasetManifest scores,
+        RejectedRows? rejected,
         Func<Task> requireCurrent,
         CancellationToken cancellationToken
     ) =>
@@ -50,11 +51,36 @@ internal sealed class TableScoreWriter(
                     ?? await table.CreateAsync(scores.Schema);
                 await new TableUpsert(session, table, destination, columns).RunAsync(
                     ReadAsync(scores, columns, cancellationToken),
+                    ReadKeysAsync(rejected, columns[..destination.Key.Count]),
+                    columns.FindAll(column =>
+                        rejected?.Outputs.Contains(column.Source.Name) is true
+                    ),
                     requireCurrent
                 );
             },
             cancellationToken
         );
+
+    // No table row can match a missing key.
+    private static IAsyncEnumerable<object?[][]> ReadKeysAsync(
+        RejectedRows? rejected,
+        List<DestinationColumn> key
+    ) =>
+        (rejected?.Keys ?? AsyncEnumerable.Empty<DatasetBatch>())
+            .SelectMany(batch => ToRows(batch, key))
+            .Where(row => !row.Contains(null))
+            .Select(object?[] (row, index) => [.. row, index + 1L])
+            .Chunk(RowsPerBatch);
+
+    private static IEnumerable<object?[]> ToRows(
+        DatasetBatch batch,
+        List<DestinationColumn> columns
+    ) =>
+        Enumerable
+            .Range(0, batch.Rows)
+            .Select(row =>
+                columns.Select((column, i) => column.GetValue(batch.Columns[i], row)).ToArray()
+            );
 
     private async Task UseAsync(
         ResolvedConnection connection,
@@ -88,7 +114,8 @@ internal sealed class TableScoreWriter(
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
             using var batches = shards
                 .ReadRows(file.Path, scores.Schema, 0, shard.Rows)
-                .SelectMany(ToRows)
+                .SelectMany(batch => ToRows(batch, columns))
+                .Select(object?[] (row) => [.. row, ++number])
                 .Chunk(RowsPerBatch)
                 .GetEnumerator();
             while (
@@ -101,18 +128,5 @@ internal sealed class TableScoreWriter(
             )
                 yield return batches.Current;
         }
-
-        IEnumerable<object?[]> ToRows(DatasetBatch batch) =>
-            Enumerable
-                .Range(0, batch.Rows)
-                .Select(
-                    object?[] (row) =>
-                        [
-                            .. columns.Select(
-                                (column, i) => column.GetValue(batch.Columns[i], row)
-                            ),
-                            ++number,
-                        ]
-                );
     }
 }

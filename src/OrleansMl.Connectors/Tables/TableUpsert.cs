@@ -22,25 +22,32 @@ internal sealed class TableUpsert(
 
     private string StagedKey => List(_key, column => column.Name);
 
-    /// <summary>Reads <paramref name="batches"/> twice. Each row ends with its number, counted from 1.</summary>
-    public Task RunAsync(IAsyncEnumerable<object?[][]> batches, Func<Task> requireCurrent) =>
+    private string Stage => _dialect.Temporary("oml_staged_scores");
+
+    private string Match =>
+        string.Join(" AND ", _key.Select(column => $"t.{column.Name} = s.{column.Name}"));
+
+    /// <summary>Reads each sequence twice. Each row ends with its number, counted from 1.</summary>
+    /// <param name="rejectedKeys">The keys of the rows without scores.</param>
+    /// <param name="cleared">The columns that become null in those rows.</param>
+    public Task RunAsync(
+        IAsyncEnumerable<object?[][]> batches,
+        IAsyncEnumerable<object?[][]> rejectedKeys,
+        IReadOnlyList<DestinationColumn> cleared,
+        Func<Task> requireCurrent
+    ) =>
         session.TransactAsync(async () =>
         {
             await session.ExecuteAsync(_dialect.Settings);
-            await session.ExecuteAsync(
-                _dialect.CreateStage(table.QuotedName, List(columns, column => $"t.{column.Name}"))
-            );
-            await foreach (var rows in batches)
-            {
-                RequireKeys(rows);
-                await _dialect.StageAsync(session, columns, rows);
-            }
-
-            await RequireExactKeysAsync(batches);
+            await StageAsync(Stage, columns, batches, "result row");
             if (!destination.KeepLast)
                 await RequireUniqueKeysAsync();
 
             await table.LockAsync();
+
+            // A key that also has a scored row gets that prediction afterwards.
+            if (cleared.Count > 0)
+                await ClearAsync(rejectedKeys, cleared);
             await MergeAsync();
             await requireCurrent();
         });
@@ -49,6 +56,47 @@ internal sealed class TableUpsert(
         IEnumerable<DestinationColumn> columns,
         Func<DestinationColumn, string> format
     ) => string.Join(", ", columns.Select(format));
+
+    private async Task StageAsync(
+        string stage,
+        IReadOnlyList<DestinationColumn> staged,
+        IAsyncEnumerable<object?[][]> batches,
+        string rowName
+    )
+    {
+        await session.ExecuteAsync(
+            _dialect.CreateStage(
+                stage,
+                table.QuotedName,
+                List(staged, column => $"t.{column.Name}")
+            )
+        );
+        await foreach (var rows in batches)
+        {
+            RequireKeys(rows);
+            await _dialect.StageAsync(session, stage, staged, rows);
+        }
+
+        await RequireExactKeysAsync(stage, batches, rowName);
+    }
+
+    private async Task ClearAsync(
+        IAsyncEnumerable<object?[][]> keys,
+        IReadOnlyList<DestinationColumn> cleared
+    )
+    {
+        var stage = _dialect.Temporary("oml_rejected_keys");
+        await StageAsync(stage, _key, keys, "rejected row");
+        await session.ExecuteAsync(
+            _dialect.Analyze(stage)
+                + _dialect.Update(
+                    table.QuotedName,
+                    stage,
+                    Match,
+                    cleared.Select(column => $"{column.Name} = NULL")
+                )
+        );
+    }
 
     private void RequireKeys(object?[][] rows)
     {
@@ -62,13 +110,17 @@ internal sealed class TableUpsert(
     }
 
     // Databases round decimals and times without an error, and a rounded key would identify another row.
-    private async Task RequireExactKeysAsync(IAsyncEnumerable<object?[][]> batches)
+    private async Task RequireExactKeysAsync(
+        string stage,
+        IAsyncEnumerable<object?[][]> batches,
+        string rowName
+    )
     {
         var selection = List(_key, column =>
             column.IsBinary ? column.Name : _dialect.AsText(column)
         );
         await using var command = session.CreateCommand(
-            $"SELECT {selection} FROM {_dialect.Stage} ORDER BY oml_row"
+            $"SELECT {selection} FROM {stage} ORDER BY oml_row"
         );
         await using var staged = await command.ExecuteReaderAsync(session.CancellationToken);
 
@@ -79,7 +131,7 @@ internal sealed class TableUpsert(
             {
                 if (!DestinationColumn.IsPreserved(row[i]!, staged.GetValue(i)))
                     throw new InvalidInputException(
-                        $"write_to.key: the table's type {_key[i].Type} cannot store '{_key[i].Source.Name}' of result row {row[^1]} exactly. No rows were written."
+                        $"write_to.key: the table's type {_key[i].Type} cannot store '{_key[i].Source.Name}' of {rowName} {row[^1]} exactly. No rows were written."
                     );
             }
         }
@@ -88,7 +140,7 @@ internal sealed class TableUpsert(
     private async Task RequireUniqueKeysAsync()
     {
         var repeated = await session.QueryIntegerAsync(
-            $"SELECT MIN(last_row) FROM (SELECT MAX(oml_row) AS last_row FROM {_dialect.Stage} GROUP BY {StagedKey} HAVING COUNT(*) > 1) repeated"
+            $"SELECT MIN(last_row) FROM (SELECT MAX(oml_row) AS last_row FROM {Stage} GROUP BY {StagedKey} HAVING COUNT(*) > 1) repeated"
         );
         if (repeated is not null)
             throw new InvalidInputException(
@@ -101,20 +153,18 @@ internal sealed class TableUpsert(
     private async Task MergeAsync()
     {
         var staged = destination.KeepLast
-            ? $"(SELECT * FROM (SELECT a.*, ROW_NUMBER() OVER (PARTITION BY {StagedKey} ORDER BY oml_row DESC) AS oml_age FROM {_dialect.Stage} a) ranked WHERE oml_age = 1)"
-            : _dialect.Stage;
-        var match = string.Join(
-            " AND ",
-            _key.Select(column => $"t.{column.Name} = s.{column.Name}")
-        );
+            ? $"(SELECT * FROM (SELECT a.*, ROW_NUMBER() OVER (PARTITION BY {StagedKey} ORDER BY oml_row DESC) AS oml_age FROM {Stage} a) ranked WHERE oml_age = 1)"
+            : Stage;
         var assignments = columns
             .Select(column => $"{column.Name} = s.{column.Name}")
             .Skip(_key.Count);
-        await session.ExecuteAsync(_dialect.Update(table.QuotedName, staged, match, assignments));
+        await session.ExecuteAsync(
+            _dialect.Analyze(Stage) + _dialect.Update(table.QuotedName, staged, Match, assignments)
+        );
 
         // Even an INSERT of no rows needs the privilege, and fails on an identity column.
         var added =
-            $"FROM {staged} s LEFT JOIN {table.QuotedName} t ON {match} WHERE t.{_key[0].Name} IS NULL";
+            $"FROM {staged} s LEFT JOIN {table.QuotedName} t ON {Match} WHERE t.{_key[0].Name} IS NULL";
         if (await session.QueryIntegerAsync($"SELECT MIN(s.oml_row) {added}") is not null)
             await session.ExecuteAsync(
                 $"INSERT INTO {table.QuotedName} ({List(columns, column => column.Name)}) SELECT {List(columns, column => $"s.{column.Name}")} {added}"

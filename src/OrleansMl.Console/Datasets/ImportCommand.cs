@@ -24,6 +24,7 @@ internal static class ImportCommand
             .Option("--separator", table?.Separator)
             .Option("--decimal-mark", table?.DecimalMark)
             .Option("--date-order", table?.DateOrder)
+            .Option("--last-year", table?.LastYear)
             .Option("--header", table?.Header)
             .Option("--skip-lines", table?.SkipLines)
             .Repeat("--missing", table?.Missing)

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -11,7 +12,14 @@ public sealed record MainScore(string Metric, Evaluation Evaluation)
 {
     private const double DominantShare = 0.75;
 
-    private static readonly string[] Splits = ["test", "validation", "cross_validation", "train"];
+    private static readonly string[] Splits =
+    [
+        IndependentScores.Split,
+        "test",
+        "validation",
+        "cross_validation",
+        "train",
+    ];
 
     /// <summary>The score.</summary>
     public double Value => Evaluation.Metrics[Metric];

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
@@ -12,7 +13,8 @@ internal static class RunMetrics
 
     /// <summary>Returns the evaluation that says most about new rows; null if there is none. As in a search, cross-validation comes first.</summary>
     public static Evaluation? MainOf(IReadOnlyList<Evaluation> evaluations) =>
-        evaluations.MaxBy(evaluation =>
+        IndependentScores.Of(evaluations)
+        ?? evaluations.MaxBy(evaluation =>
             Array.IndexOf(["train", "validation", "test", "cross_validation"], evaluation.Split)
         );
 

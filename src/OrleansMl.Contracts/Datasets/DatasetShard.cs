@@ -43,7 +43,7 @@ public sealed record DatasetShard
     public int? ImportedIn { get; init; }
 
     /// <summary>
-    /// The units, such as <c>kg</c>, that an appended file used for its columns. A column is listed only if its unit differs from
+    /// The units, such as <c>kg</c>, that a file appended by release 0.8.0 or earlier used for its columns. A column is listed only if its unit differs from
     /// <see cref="DatasetColumn.Unit"/>. An empty string means that the file had plain numbers in that column, with no unit. The dictionary is null if no
     /// column's unit differs.
     /// </summary>

@@ -29,6 +29,14 @@ public sealed record TableOptions
     [Id(3)]
     public string? DateOrder { get; init; }
 
+    /// <summary>
+    /// The latest year that a two-digit year can mean, from 1900 to 2199: with 2029, <c>15/01/45</c> is in 1945. A birth date is never in a
+    /// future year. A dataset remembers the value.
+    /// </summary>
+    [Id(11)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? LastYear { get; init; }
+
     /// <summary>Whether the file has a header line.</summary>
     [Id(4)]
     public bool? Header { get; init; }
@@ -52,9 +60,8 @@ public sealed record TableOptions
     public IReadOnlyList<string>? Missing { get; init; }
 
     /// <summary>
-    /// Whether missing-value markers such as <c>NA</c> are kept as ordinary values in text columns. For example, <c>NA</c> means Namibia in
-    /// a column of country codes. If <c>KeepWords</c> is true, a text cell is missing only if it is empty or listed in
-    /// <see cref="Missing"/>.
+    /// Whether missing-value markers such as <c>NA</c> are kept as ordinary values in text columns. If true, a text cell is missing only if it is
+    /// empty or listed in <see cref="Missing"/>. By default, only <c>NA</c> is kept, and only among codes such as those of countries.
     /// </summary>
     [Id(9)]
     public bool? KeepWords { get; init; }

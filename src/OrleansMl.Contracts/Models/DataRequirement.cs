@@ -30,4 +30,9 @@ public sealed record DataRequirement
     [Id(3)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? IgnoredColumns { get; init; }
+
+    /// <summary>Rounded bounds of a regression's labels. Live quality counts an outcome far beyond them apart. Null if they are unknown or private.</summary>
+    [Id(4)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PlausibleRange? Labels { get; init; }
 }

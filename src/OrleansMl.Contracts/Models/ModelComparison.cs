@@ -40,6 +40,13 @@ public sealed record ModelComparison
     public IReadOnlyList<ModelVersionId>? JudgedFits { get; init; }
 
     /// <summary>
+    /// The number of rows that were left out because continuous training has learned a case with the same key. Null if no rows were
+    /// matched by key.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? LearnedCases { get; init; }
+
+    /// <summary>
     /// The number of rows that <see cref="Against"/> can score but <see cref="Model"/> cannot. These rows are excluded from the comparison.
     /// </summary>
     public long Unanswered { get; init; }

@@ -11,6 +11,15 @@ public sealed record ModelLineage
     [Id(0)]
     public Datasets.DatasetVersionId? Dataset { get; init; }
 
+    /// <summary>The dataset version with the open rows, whose labels were still provisional, that the version learned; null if there is none.</summary>
+    [Id(260)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Datasets.DatasetVersionId? OpenRows { get; init; }
+
+    /// <summary>The dataset versions that are in use while the version exists.</summary>
+    internal IEnumerable<Datasets.DatasetVersionId> GetDatasets() =>
+        new[] { Dataset, OpenRows }.OfType<Datasets.DatasetVersionId>();
+
     /// <summary>The training run that produced the version.</summary>
     [Id(1)]
     public Training.TrainingRunId? Run { get; init; }

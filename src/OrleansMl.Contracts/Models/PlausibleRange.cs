@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>Wide bounds around a numeric input's training values. A value beyond them is probably a placeholder or in another unit.</summary>
+/// <summary>Bounds around a numeric column's training values. An input beyond them is probably a placeholder or in another unit.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PlausibleRange")]
 public sealed record PlausibleRange

@@ -35,4 +35,9 @@ public sealed record SeenRows
     [Id(4)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Datasets.SplitBoundary? Until { get; init; }
+
+    /// <summary>Whether it has learned open rows. Later dataset versions may add those to the training split, which then counts as seen.</summary>
+    [Id(5)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IncludesOpenRows { get; init; }
 }

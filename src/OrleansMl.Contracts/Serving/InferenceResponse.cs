@@ -7,6 +7,10 @@ namespace OrleansMl.Contracts.Serving;
 [Alias("oml.InferenceResponse")]
 public sealed record InferenceResponse
 {
+    /// <summary>The note on each prediction of a response with <see cref="IsUnstored"/>.</summary>
+    internal const string UnstoredNote =
+        "the database did not store this prediction in time, so its outcome may be unknown";
+
     /// <summary>The model's name.</summary>
     [Id(0)]
     public required string Model { get; init; }
@@ -44,6 +48,14 @@ public sealed record InferenceResponse
     [Id(7)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Traffic.PredictionId? PredictionId { get; init; }
+
+    /// <summary>
+    /// Whether continuous training could not store the prediction before the response, because the database was down or stalled. The silo
+    /// keeps trying, but a crash or a long outage loses the prediction.
+    /// </summary>
+    [Id(8)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnstored { get; init; }
 
     /// <summary>
     /// The pooled memory that holds the output tensors, or null if the tensors use ordinary garbage-collected memory. The caller releases

@@ -24,6 +24,10 @@ public sealed record AttemptAssignment
     [Id(3)]
     public required Datasets.DatasetManifest Dataset { get; init; }
 
+    /// <summary>The dataset version of <see cref="TrainingRunSpec.OpenRows"/>, or null.</summary>
+    [Id(6)]
+    public Datasets.DatasetManifest? OpenRows { get; init; }
+
     /// <summary>The checkpoint to resume from.</summary>
     [Id(4)]
     public CheckpointReference? ResumeFrom { get; init; }

@@ -32,6 +32,11 @@ public sealed record TrainingRunSpec
     [Id(3)]
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
+    /// <summary>The dataset version with the open rows that an update's correction learns; null if there is none.</summary>
+    [Id(260)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Datasets.DatasetVersionId? OpenRows { get; init; }
+
     /// <summary>
     /// The accelerator that the run needs: <c>cpu</c>, <c>cuda</c> or <c>auto</c>. With <c>auto</c>, the run uses a GPU if one is free, and
     /// a CPU otherwise.

@@ -51,6 +51,12 @@ internal sealed record ComparedOutput(
     /// <summary>The evaluator of a named task or a multi-label output; null: the prediction's kind selects one.</summary>
     public TaskEvaluator? Evaluator { get; init; }
 
+    /// <summary>Whether the output predicts one number.</summary>
+    public bool IsRegression =>
+        Evaluator is null
+        && !IsVector
+        && Signature is { Task: "regression" or "unknown", ClassLabels: [] };
+
     private RegressionEvaluator Regression { get; } = new(Share);
 
     private bool IsVector => Truth.Kind is ColumnKind.Vector or ColumnKind.Tensor;

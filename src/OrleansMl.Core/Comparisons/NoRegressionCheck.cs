@@ -24,6 +24,9 @@ internal sealed record NoRegressionCheck(
     private const double SimilarLossRatio = 1.1;
     private const double ChangedDataLossRatio = 3;
 
+    // Between the training loss (0) and the test loss (1). About a third of the moved rows are new or were held out, so this lies halfway.
+    private const double RecognizedLoss = 2.0 / 3;
+
     /// <summary>Whether the candidate was trained only on the rows that were added since its parent.</summary>
     public bool IsUpdate { get; init; }
 
@@ -58,7 +61,7 @@ internal sealed record NoRegressionCheck(
         var unseen = metric.LossIn(TestOf(Served)?.Metrics);
         return !IsWeighted
             && unseen > SimilarLossRatio * seen
-            && LossesOf(AllRows, metric).Served < (seen + unseen) / 2;
+            && LossesOf(AllRows, metric).Served < double.Lerp(seen, unseen, RecognizedLoss);
     }
 
     /// <summary>Returns the reason to keep the served version; null if there is none.</summary>

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
@@ -42,6 +43,12 @@ public sealed record StoredScoreCheck(
         TrainingWarningCodes.BlockedData,
     ];
 
+    private static readonly (string Code, string Reason)[] Withdrawn =
+    [
+        (TrainingWarningCodes.BlockedData, "it was trained on rows of a blocked dataset version"),
+        (TrainingWarningCodes.RolledBackStart, "it continues a version that was rolled back"),
+    ];
+
     /// <summary>Whether the scores describe other batches or periods, or ignore new sample weights, so that a rule's promotion must also wait for a comparison on the same rows.</summary>
     public bool NeedsSameRows =>
         Candidate.Lineage is { Run: not null, QuantizedFrom: null, Privacy: null }
@@ -53,6 +60,10 @@ public sealed record StoredScoreCheck(
                 && task.NeedsRescoring(Candidate.Evaluations, Served.Evaluations)
             )
         );
+
+    // Scores of different periods would keep a version that was lucky, however stale it grows.
+    private bool HasIndependentScores =>
+        IndependentScores.AreOnSameRows(Candidate.Evaluations, Served.Evaluations);
 
     // Stored scores are unweighted, and a version that favors other rows loses on them by design.
     private bool HasOtherWeights =>
@@ -67,9 +78,38 @@ public sealed record StoredScoreCheck(
     /// <summary>Returns the reason to keep the served version; null if there is none.</summary>
     public string? FindObjection()
     {
+        // Its scores do not show what was wrong with its rows or its start.
         if (
-            HeldOut(Candidate) is not { } own
-            || (Rescored ?? HeldOut(Served)) is not { } served
+            Withdrawn
+                .FirstOrDefault(each =>
+                    HasWarning(Candidate, each.Code) && !HasWarning(Served, each.Code)
+                )
+                .Reason is
+            { } reason
+        )
+            return reason;
+
+        return HasIndependentScores
+            ? FindIndependentObjection()
+            : Compare(HeldOut(Candidate), Rescored ?? HeldOut(Served));
+    }
+
+    /// <summary>Returns what a comparison on the test rows of a flattering split cannot show; null if there is no such reason.</summary>
+    public string? FindIndependentObjection() =>
+        HasIndependentScores
+        && Compare(
+            IndependentScores.Of(Candidate.Evaluations),
+            IndependentScores.Of(Served.Evaluations)
+        )
+            is { } objection
+            ? $"{objection}. Here {IndependentScores.Explain(Candidate.Warnings, areKnown: true)}"
+            : null;
+
+    private string? Compare(Evaluation? own, Evaluation? served)
+    {
+        if (
+            own is null
+            || served is null
             || !VersionKinds.HaveSameTargets(Candidate, Served)
             || HasOtherWeights
             || Inflating.Any(code => HasWarning(Served, code) && !HasWarning(Candidate, code))

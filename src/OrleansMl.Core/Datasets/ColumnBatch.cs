@@ -92,6 +92,29 @@ public sealed record ColumnBatch
         return joined;
     }
 
+    /// <summary>Copies consecutive rows.</summary>
+    /// <param name="capacity">The number of rows for which the arrays have room.</param>
+    public ColumnBatch Slice(int start, int rows, int capacity)
+    {
+        return new()
+        {
+            Numbers = Cut(Numbers),
+            Integers = Cut(Integers),
+            Booleans = Cut(Booleans),
+            Texts = Cut(Texts),
+            Tensors = Cut(Tensors),
+            Missing = Cut(Missing),
+            Pixels = Cut(Pixels),
+            Vectors = Cut(Vectors),
+        };
+
+        T[]? Cut<T>(T[]? values)
+        {
+            var width = (values?.Length ?? 0) / capacity;
+            return values?[(start * width)..((start + rows) * width)];
+        }
+    }
+
     /// <summary>Reads a row's value as a number; NaN if it is missing or of another kind.</summary>
     public double NumberAt(int row) =>
         Missing?[row] == true ? double.NaN

@@ -20,6 +20,9 @@ public sealed record DatasetImportResult(
     /// <summary>Human-readable parsing decisions, one sentence each.</summary>
     public IReadOnlyList<string> Reading { get; init; } = [];
 
+    /// <summary>The columns that the files have, but that were not read.</summary>
+    public IReadOnlyCollection<string> SkippedColumns { get; init; } = [];
+
     /// <summary>The parsing decisions as options, or null if the format required none.</summary>
     public TableOptions? Form { get; init; }
 

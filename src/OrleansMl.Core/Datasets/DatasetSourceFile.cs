@@ -25,6 +25,9 @@ public sealed record DatasetSourceFile(string Name, string Path)
     /// <summary>The rows that the dataset has already, counted without deleted and erased rows.</summary>
     public RowSet? KnownRows { get; init; }
 
+    /// <summary>The columns that must stay out, because their values in other files were skipped.</summary>
+    public IReadOnlyCollection<string> SkippedColumns { get; init; } = [];
+
     /// <summary>For an archive of newly added images: the folders of the earlier images, each with a trailing slash.</summary>
     public IReadOnlyList<string> ImportedFolders { get; init; } = [];
 

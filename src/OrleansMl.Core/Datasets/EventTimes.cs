@@ -5,11 +5,13 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>Reads timestamps in the forms that producers of JSON events use.</summary>
-internal static class EventTimes
+public static class EventTimes
 {
     // 1980 to 2200 in seconds. The range spans less than a factor of 1,000, so a number fits at most one unit, and 20250401 fits none.
     private const decimal EarliestUnixTime = 315_532_800;
     private const decimal LatestUnixTime = 7_258_118_400;
+
+    private const decimal EarliestDigits = 1980_01_01_00_00;
 
     // The years 1 to 9999.
     private const decimal MinSeconds = -62_135_596_800;
@@ -17,7 +19,15 @@ internal static class EventTimes
 
     private static readonly decimal[] UnitsPerSecond = [1, 1_000, 1_000_000, 1_000_000_000];
 
-    /// <summary>Parses ISO 8601, or a Unix time in seconds, milliseconds, microseconds or nanoseconds; null: the text is neither.</summary>
+    // From 1980 to 2199, no number of these lengths is a Unix time.
+    private static readonly string[] DigitFormats =
+    [
+        "yyyyMMddHHmm",
+        "yyyyMMddHHmmss",
+        "yyyyMMddHHmmssfff",
+    ];
+
+    /// <summary>Parses ISO 8601, a Unix time in seconds, milliseconds, microseconds or nanoseconds, or digits such as 20261218194426; null: the text is none of these.</summary>
     /// <returns>Microseconds since 1970.</returns>
     public static long? Parse(string text)
     {
@@ -26,15 +36,13 @@ internal static class EventTimes
         if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var unix))
             return null;
 
-        return FindUnitsPerSecond(unix) is { } units ? ToMicroseconds(unix, units) : null;
+        return FromTimestamp(unix);
     }
 
-    /// <summary>Reads a Unix time. Another number counts as seconds, which keeps the order of steps; null: it is too large for that.</summary>
+    /// <summary>Reads a Unix time, or the digits of a date with its time. Another number counts as seconds, which keeps the order of steps; null: it is too large for that.</summary>
     public static long? FromNumber(decimal number) =>
-        FindUnitsPerSecond(number) is var units
-        && (units is not null || number is > MinSeconds and < MaxSeconds)
-            ? ToMicroseconds(number, units ?? 1)
-            : null;
+        FromTimestamp(number)
+        ?? (number is > MinSeconds and < MaxSeconds ? ToMicroseconds(number, 1) : null);
 
     /// <summary>Returns a column of dates or numbers as dates; see <see cref="FromNumber"/>.</summary>
     public static ColumnBatch ToDates(DatasetColumn column, ColumnBatch values)
@@ -94,6 +102,20 @@ internal static class EventTimes
 
         return null;
     }
+
+    private static long? FromTimestamp(decimal number) =>
+        FindUnitsPerSecond(number) is { } units ? ToMicroseconds(number, units)
+        : number >= EarliestDigits
+        && DateTime.TryParseExact(
+            number.ToString("0.#", CultureInfo.InvariantCulture),
+            DigitFormats,
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.None,
+            out var date
+        )
+        && date.Year is >= 1980 and < 2200
+            ? DatasetDates.Of(date)
+        : null;
 
     private static long ToMicroseconds(decimal time, decimal unitsPerSecond) =>
         (long)(time * (TimeSpan.MicrosecondsPerSecond / unitsPerSecond));

@@ -15,6 +15,9 @@ public interface IDatasetShards
         bool withLines = false
     );
 
+    /// <summary>Writes rows to a local file in the format of a shard, and returns their number. Blocks, so call it off the thread pool.</summary>
+    long Write(string path, IReadOnlyList<DatasetColumn> schema, IEnumerable<DatasetBatch> batches);
+
     /// <summary>Writes rows to one Parquet file and stores it as an artifact, on a dedicated thread.</summary>
     /// <param name="batches">
     /// The rows, one or more, with every column in the schema's order. A lazy sequence is read on the writing thread, a batch at a

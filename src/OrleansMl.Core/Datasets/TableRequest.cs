@@ -13,11 +13,14 @@ public sealed record TableRequest
     /// <summary>The caller's parsing options.</summary>
     public TableOptions Options { get; init; } = new();
 
-    /// <summary>The missing-value words of an earlier import, which apply in addition to those in <see cref="Options"/>.</summary>
+    /// <summary>The options of an earlier import, which apply in addition to <see cref="Options"/>.</summary>
     public TableOptions? Inherited { get; init; }
 
-    /// <summary>The columns of the model's training data, whose units are compared with the file's; empty if they are unknown.</summary>
+    /// <summary>The columns of the model's training data, into whose units the file's numbers are converted; empty if they are unknown.</summary>
     public IReadOnlyList<DatasetColumn> TrainingColumns { get; init; } = [];
+
+    /// <summary>The categories that the model knows, by column; empty for a column whose categories it does not list.</summary>
+    public ILookup<string, string>? Categories { get; init; }
 
     /// <summary>Whether every record is a row, even if all its values are missing. Lines that are still skipped are listed in the reading notes.</summary>
     public bool KeepsAllRows { get; init; }

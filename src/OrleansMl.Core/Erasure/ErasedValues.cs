@@ -25,6 +25,7 @@ public sealed partial class ErasedValues
     private readonly HashSet<string> _columns;
     private readonly int[] _lengths;
     private readonly bool _matchesAll;
+    private readonly bool _matchesAnyColumn;
 
     /// <summary>Creates a matcher for the values of some erasures.</summary>
     public ErasedValues(IReadOnlyCollection<ErasureRecord> records)
@@ -33,6 +34,11 @@ public sealed partial class ErasedValues
     private ErasedValues(IReadOnlyCollection<ErasureRecord> records, bool matchesAll)
     {
         _matchesAll = matchesAll;
+        _matchesAnyColumn =
+            matchesAll
+            || records
+                .SelectMany(record => record.Hashes)
+                .Any(hash => hash is { SearchLength: > 0, IsErasedEverywhere: true });
         Everywhere =
             !matchesAll
             && records
@@ -81,6 +87,10 @@ public sealed partial class ErasedValues
 
     /// <summary>Returns whether an erasure names a column.</summary>
     public bool Names(string column) => _columns.Contains(LookupKeys.ColumnOf(column));
+
+    /// <summary>Returns whether <see cref="Identifies"/> can be true for any cell of a table.</summary>
+    public bool MayIdentifyRowsOf(IEnumerable<string> tableColumns) =>
+        _matchesAnyColumn || tableColumns.Any(Names);
 
     /// <summary>
     /// Returns whether a cell makes its row one of an erased entity. In a table without the named columns, any column may hold a value

@@ -78,6 +78,17 @@ public static class FeatureColumns
         string name
     ) => schema.FirstOrDefault(column => column.Name == name) ?? throw Missing(table, schema, name);
 
+    /// <summary>Checks the columns of rows and of the features that are joined to them.</summary>
+    /// <exception cref="InvalidInputException">Two have the same name.</exception>
+    public static void RequireDistinct(IEnumerable<DatasetColumn> columns)
+    {
+        HashSet<string> names = [];
+        if (columns.FirstOrDefault(column => !names.Add(column.Name)) is { } twice)
+            throw new InvalidInputException(
+                $"Column '{twice.Name}' would occur twice in the training set. Set 'prefix' on one of the feature views to make the column names unique."
+            );
+    }
+
     /// <summary>Creates the exception for a missing column.</summary>
     public static InvalidInputException Missing(
         string table,

@@ -87,7 +87,7 @@ public sealed record FeatureViewDocument : IUsesResources
     /// <summary>The columns that identify an event.</summary>
     [Key(
         "The columns that identify an event within one entity, such as an order ID. If a later row has the same values in these columns, it replaces the earlier row as a correction.",
-        Unset = "inferred if 'available_at' is set. An event is then identified by its time and by its text and integer columns. Columns that a feature or the 'where' condition reads are left out, because a correction may change them"
+        Unset = "every row is a separate event, unless 'corrections' is true"
     )]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -95,9 +95,10 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>Whether rows can correct earlier rows.</summary>
     [Key(
-        "Whether a later row for the same event replaces the earlier row, as a correction. If false, every row is a separate event."
+        "Whether a later row for the same event replaces the earlier row, as a correction. Without 'event_id', this needs 'available_at', and an event is identified by its time and by the text and integer columns that no feature or 'where' condition reads.",
+        Unset = "true if the view has 'event_id', otherwise false"
     )]
-    public bool Corrections { get; init; } = true;
+    public bool? Corrections { get; init; }
 
     /// <summary>The time to live.</summary>
     [Key(
@@ -165,6 +166,7 @@ public sealed record FeatureViewDocument : IUsesResources
                 Description = "",
                 Owner = "",
                 StaleAfter = null,
+                Corrections = Corrections ?? EventId.Count > 0,
             },
             ContractsJson.Options
         );
@@ -280,7 +282,7 @@ public sealed record FeatureViewDocument : IUsesResources
         [
             ("available_at", view.Known is not null),
             ("event_id", view.EventId.Count > 0),
-            ("corrections", !view.Corrections),
+            ("corrections", view.Corrections is false),
             ("ttl", view.Valid is not null),
             ("gap", view.Gap is not null),
             ("stale_after", view.StaleAfter is not null),

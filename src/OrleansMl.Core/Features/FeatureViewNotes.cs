@@ -78,7 +78,7 @@ public static class FeatureViewNotes
             $"replaced by later corrections with the same key and {Names(identity.Columns)}.";
         if (identity.Rule is CorrectionRule.Inferred)
             text +=
-                " If they are separate events, set event_id to the columns that identify an event, or set 'corrections: false'.";
+                " If they are separate events, set event_id to the columns that identify an event, or remove 'corrections: true'.";
         return Rows("corrected", count, text);
     }
 

@@ -59,16 +59,22 @@ public sealed class TopicColumns(
     {
         var unitsPerSecond = EventTimes.FindUnitsPerSecond(table, column);
         var unitsPerMicrosecond = unitsPerSecond / TimeSpan.MicrosecondsPerSecond;
-        var newest = EventTimes.FindNewest(table, column) ?? 0;
+        var newest = EventTimes.FindNewest(table, column) is > 0 and < long.MaxValue and var largest
+            ? ToMicroseconds(column, (decimal)largest)
+            : null;
         var values = ColumnBatch.Of(column.Kind, rows.Count);
         for (var row = 0; row < rows.Count; row++)
         {
             var published = events[row].PublishedAt.UtcDateTime;
             var value = Find(column, row);
             var time = ToTime(column, JsonColumns.Text(value), unitsPerMicrosecond);
-            var latest = DatasetDates.Of(published + MaxLead) * unitsPerMicrosecond;
+            var latest = DatasetDates.Of(published + MaxLead);
             // A table that is itself ahead of the clock, as in a simulation, has no such limit.
-            if (view.Consistent is true && time > latest && newest <= (double)latest)
+            if (
+                view.Consistent is true
+                && ToMicroseconds(column, time) > latest
+                && !(newest > latest)
+            )
                 time = null;
 
             if (time is null)
@@ -87,6 +93,11 @@ public sealed class TopicColumns(
         return values;
     }
 
+    private static decimal? ToMicroseconds(DatasetColumn column, decimal? time) =>
+        time is { } number && column.Kind is not ColumnKind.Date
+            ? EventTimes.FromNumber(number)
+            : time;
+
     private static decimal? ToTime(DatasetColumn column, string? text, decimal unitsPerMicrosecond)
     {
         if (text is null)
@@ -101,7 +112,7 @@ public sealed class TopicColumns(
         if (column.Kind is ColumnKind.Date || !isNumber)
             return EventTimes.Parse(text) * unitsPerMicrosecond;
 
-        // A number that is no Unix time is a step, and has no unit.
+        // A number that is no Unix time is a step or the digits of a date, and has no unit.
         return EventTimes.FindUnitsPerSecond(number) is { } units
                 ? number * (unitsPerMicrosecond * TimeSpan.MicrosecondsPerSecond / units)
             : EventTimes.FromNumber(number) is null ? null

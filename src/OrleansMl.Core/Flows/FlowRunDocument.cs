@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
@@ -9,6 +10,11 @@ public sealed record FlowRunDocument : IUsesResources
 {
     /// <summary>The task kind.</summary>
     public const string Kind = "flow";
+
+    /// <summary>The <see cref="Cause"/> of a run that someone started.</summary>
+    public const string ManualCause = "by hand";
+
+    private const string DatasetCause = "data/";
 
     /// <summary>How long a run is kept after its end.</summary>
     public static TimeSpan KeptFor { get; } = TimeSpan.FromDays(30);
@@ -29,6 +35,16 @@ public sealed record FlowRunDocument : IUsesResources
 
     /// <summary>The manual run request, or null for an automatic run.</summary>
     public FlowRunRequest? Ask { get; init; }
+
+    /// <summary>In a backfill, the time whose data the run reads, unless a dataset version is its trigger; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? AsOf { get; init; }
+
+    /// <summary>Returns the dataset version that triggered the run, such as <c>parcels@3</c>; null for any other trigger.</summary>
+    public string? GetDatasetVersion() =>
+        Cause.StartsWith(DatasetCause, StringComparison.Ordinal)
+            ? Cause[DatasetCause.Length..]
+            : null;
 
     /// <inheritdoc/>
     public IEnumerable<ResourceUse> GetUses() =>

@@ -58,9 +58,10 @@ public sealed record StepDocument
 
     /// <summary>Whether an earlier result may be reused.</summary>
     [Key(
-        "Reuse the result of an earlier step with the same arguments and inputs. Set it to false for code that reads data from outside the cluster or has side effects."
+        "Reuse the result of an earlier step with the same arguments and inputs. Set it to true for code only if that reads nothing but its 'datasets' and has no side effects.",
+        Unset = "false for scripts, notebooks and searches over them, otherwise true"
     )]
-    public bool Cache { get; init; } = true;
+    public bool? Cache { get; init; }
 
     /// <summary>The timeout for each attempt.</summary>
     [Key("Timeout for each attempt.", Unset = "no timeout")]

@@ -100,17 +100,25 @@ public sealed partial class StepInput
             : ToJson(node);
     }
 
-    private static DocumentNode Put(DocumentNode node, Func<string, JsonElement> find)
+    private static DocumentNode Put(
+        DocumentNode node,
+        Func<string, JsonElement> find,
+        bool isQuery = false
+    )
     {
         switch (node)
         {
             case MappingNode mapping:
+                var hasConnection = mapping.Entries.Any(entry => entry.Key.Text == "connection");
                 return mapping with
                 {
                     Entries =
                     [
                         .. mapping.Entries.Select(entry =>
-                            KeyValuePair.Create(entry.Key, Put(entry.Value, find))
+                            KeyValuePair.Create(
+                                entry.Key,
+                                Put(entry.Value, find, hasConnection && entry.Key.Text == "query")
+                            )
                         ),
                     ],
                 };
@@ -123,12 +131,20 @@ public sealed partial class StepInput
                     ? ToNode(find(first.Groups["name"].Value))
                     : scalar with
                     {
-                        Text = PlaceholderRegex()
-                            .Replace(text, match => $"{find(match.Groups["name"].Value)}"),
+                        Text = PlaceholderRegex().Replace(text, match => Format(match, text)),
                         Quoted = true,
                     };
             default:
                 return node;
+        }
+
+        string Format(Match placeholder, string template)
+        {
+            var name = placeholder.Groups["name"].Value;
+            var value = $"{find(name)}";
+            return isQuery
+                ? QueryValues.Escape(name, value, template.AsSpan(0, placeholder.Index))
+                : value;
         }
     }
 

@@ -21,7 +21,6 @@ public sealed class StepValues
     {
         ArgumentNullException.ThrowIfNull(run);
         ArgumentNullException.ThrowIfNull(plan);
-        const string Data = "data/";
         var values = new Dictionary<string, JsonElement>(Parameters(plan, run.Ask?.Parameters))
         {
             ["run"] = JsonSerializer.SerializeToElement(id),
@@ -37,8 +36,8 @@ public sealed class StepValues
                     )
                     .ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)
             );
-        if (run.Cause.StartsWith(Data, StringComparison.Ordinal))
-            values["dataset"] = JsonSerializer.SerializeToElement(run.Cause[Data.Length..]);
+        if (run.GetDatasetVersion() is { } version)
+            values["dataset"] = JsonSerializer.SerializeToElement(version);
         // Other triggers, such as a manual run, use the newest version.
         else if (
             plan.Document.Triggers.Select(trigger => trigger.Dataset).OfType<string>().ToList()

@@ -34,7 +34,7 @@ public sealed record SyncStepDocument : IUsesResources
     [Text("a column name", 200)]
     public string? Cursor { get; init; }
 
-    [Key("The columns that distinguish rows with the same cursor value.", Unset = "all columns")]
+    [Key("The columns that identify a row, so that an update replaces it.", Unset = "none")]
     [Text("a column name", 200)]
     [Count(1, 32)]
     public IReadOnlyList<string> Key { get; init; } = [];

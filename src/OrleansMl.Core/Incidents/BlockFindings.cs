@@ -57,6 +57,7 @@ public sealed class BlockFindings
             {
                 Faulty = block,
                 Cause = fault.Cause,
+                Shift = fault.Cause is IncidentCause.Shifted ? (int)fault.Value!.Value : 0,
             }
             : new ColumnMemory
             {

@@ -37,9 +37,10 @@ internal sealed class BlockRelations
         }
 
         var step = (blocks.Count + MaxBlocks - 1) / MaxBlocks;
+        var history = Encode([.. columns.Select(column => column.Values)]);
         var all = blocks
             .Where((_, index) => index % step == 0)
-            .Select(block => Correlate([.. columns.Select(column => column.Values[block])]))
+            .Select(block => CorrelateFeatures(history.ConvertAll(feature => feature[block])))
             .ToList();
         var rows = blocks[0].End.Value - blocks[0].Start.Value;
         _means = [.. _features.Select(_ => new double[_features.Count])];
@@ -77,23 +78,7 @@ internal sealed class BlockRelations
     }
 
     /// <summary>Returns the correlations of a block's features; NaN where one is constant.</summary>
-    public double[][] Correlate(double[][] block)
-    {
-        var features = _features.ConvertAll(feature =>
-        {
-            var values = Array.ConvertAll(block[feature.Column], value => feature.Encode(value));
-            TensorPrimitives.Subtract(values, values.Average(), values);
-            var norm = TensorPrimitives.Norm<double>(values);
-            TensorPrimitives.Divide(values, norm > 1e-9 ? norm : double.NaN, values);
-            return values;
-        });
-        return
-        [
-            .. features.Select(one =>
-                features.Select(other => TensorPrimitives.Dot<double>(one, other)).ToArray()
-            ),
-        ];
-    }
+    public double[][] Correlate(double[][] block) => CorrelateFeatures(Encode(block));
 
     /// <summary>Measures how much of a column's usual correlations a block has: about 1 if it is sound, 0 if shuffled, and -1 if inverted.</summary>
     /// <param name="broken">The columns that are not to be relied on.</param>
@@ -130,6 +115,44 @@ internal sealed class BlockRelations
             ? (int)Math.Round(turn.Phase / Math.Tau * _columns[column].Cycle)
             : 0;
     }
+
+    /// <summary>Returns whether a block clearly has a cyclic column's usual correlations, at an angle that is nearer to none than to a shift.</summary>
+    public bool RefutesShift(
+        double[][] correlations,
+        int column,
+        HashSet<int> broken,
+        int rows,
+        int shift
+    )
+    {
+        const double MinStandardErrors = 2.5;
+        var (turn, strength) = Rotate(correlations, column, broken);
+        return turn.Real * Math.Sqrt(strength * rows) > MinStandardErrors
+            && Math.Abs(turn.Phase) < Math.PI * Math.Abs(shift) / _columns[column].Cycle;
+    }
+
+    /// <param name="features">They are standardized in place.</param>
+    private static double[][] CorrelateFeatures(List<double[]> features)
+    {
+        foreach (var values in features)
+        {
+            TensorPrimitives.Subtract(values, values.Average(), values);
+            var norm = TensorPrimitives.Norm<double>(values);
+            TensorPrimitives.Divide(values, norm > 1e-9 ? norm : double.NaN, values);
+        }
+
+        return
+        [
+            .. features.Select(one =>
+                features.Select(other => TensorPrimitives.Dot<double>(one, other)).ToArray()
+            ),
+        ];
+    }
+
+    private List<double[]> Encode(double[][] columns) =>
+        _features.ConvertAll(feature =>
+            Array.ConvertAll(columns[feature.Column], value => feature.Encode(value))
+        );
 
     private static IEnumerable<Func<double, double>> EncodingsOf(ColumnHistory column)
     {

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Incidents;
@@ -79,8 +80,8 @@ internal sealed class ColumnCheck
     // The history says little about windows in which the column hardly changes.
     private bool HasShortWindows => _memory.MaxTopFraction >= LostFraction;
 
-    public static bool IsCommonPlaceholder(double value) =>
-        value is -99 or -999 or -9_999 or -99_999;
+    // A count can be -1, and a large positive code can be a real amount.
+    public static bool IsCommonPlaceholder(double value) => value < -1 && Sentinels.Include(value);
 
     /// <summary>Returns the faults that leave the other values intact.</summary>
     public IEnumerable<Incident> FindGaps() => new[] { _missing, _placeholder }.OfType<Incident>();

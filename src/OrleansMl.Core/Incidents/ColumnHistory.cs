@@ -84,12 +84,12 @@ internal sealed class ColumnHistory
 
     /// <summary>Returns the fraction of the history that has a value.</summary>
     public double FractionOf(double value) =>
-        (double)(
-            OrderStatistics.CountAtMost(Sorted, value) - OrderStatistics.CountBelow(Sorted, value)
-        ) / Sorted.Length;
+        (double)OrderStatistics.Locate(Sorted, value).Equal / Sorted.Length;
 
     /// <summary>Returns a value's rank from 0 to 1. A tied value is at the given fraction of its ties.</summary>
-    public double RankOf(double value, double amongTies = 0.5) =>
-        ((double)OrderStatistics.CountBelow(Sorted, value) / Sorted.Length)
-        + (amongTies * FractionOf(value));
+    public double RankOf(double value, double amongTies = 0.5)
+    {
+        var (below, equal) = OrderStatistics.Locate(Sorted, value);
+        return (below + (amongTies * equal)) / Sorted.Length;
+    }
 }

@@ -28,4 +28,8 @@ public sealed record ColumnMemory
     /// <summary>Whether the previous block lost its relation to the other columns, which happens to single sound blocks too.</summary>
     [Id(5)]
     public bool WasUnrelated { get; init; }
+
+    /// <summary>The steps by which a cyclic column was ahead in the previous block; 0 if it was not.</summary>
+    [Id(6)]
+    public int Shift { get; init; }
 }

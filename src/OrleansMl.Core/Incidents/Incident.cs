@@ -22,7 +22,7 @@ public sealed record Incident(
     /// <summary>The description with its final punctuation.</summary>
     public string Sentence => Description.EndsWith('?') ? Description : $"{Description}.";
 
-    /// <summary>The value that gives the fault away, such as the placeholder; null if there is none.</summary>
+    /// <summary>The value that gives the fault away, such as the placeholder or the shift; null if there is none.</summary>
     public double? Value { get; init; }
 
     /// <summary>Checks whether two causes can describe one fault, whose symptoms vary from block to block.</summary>

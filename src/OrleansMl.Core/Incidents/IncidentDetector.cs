@@ -86,7 +86,7 @@ public sealed class IncidentDetector
                 )
                 .OfType<Incident>(),
         ];
-        var incidents = new RelationCheck(_columns, checks, relations, block).Complete(
+        var incidents = new RelationCheck(_columns, checks, relations, memory, block).Complete(
             changes,
             gaps
         );

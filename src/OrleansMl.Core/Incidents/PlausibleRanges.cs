@@ -51,14 +51,23 @@ public static class PlausibleRanges
         )
             return null;
 
-        var step = Math.Pow(10, Math.Floor(Math.Log10(exact.High - exact.Low)) - 1);
-        var low = Math.Floor(exact.Low / step) * step;
+        var rounded = Round(exact.Low, exact.High);
+        return rounded is not null && exact.Low >= LowestNonPlaceholder
+            ? rounded with
+            {
+                Low = Math.Max(rounded.Low, LowestNonPlaceholder),
+            }
+            : rounded;
+    }
+
+    /// <summary>Widens bounds to two digits of their distance; null if that is not finite.</summary>
+    public static PlausibleRange? Round(double low, double high)
+    {
+        var step = Math.Pow(10, Math.Floor(Math.Log10(high - low)) - 1);
         var rounded = new PlausibleRange
         {
-            Low = Shorten(
-                exact.Low >= LowestNonPlaceholder ? Math.Max(low, LowestNonPlaceholder) : low
-            ),
-            High = Shorten(Math.Ceiling(exact.High / step) * step),
+            Low = Shorten(Math.Floor(low / step) * step),
+            High = Shorten(Math.Ceiling(high / step) * step),
         };
         return double.IsFinite(rounded.High - rounded.Low) ? rounded : null;
 

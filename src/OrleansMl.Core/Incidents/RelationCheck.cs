@@ -5,6 +5,7 @@ internal sealed class RelationCheck(
     IReadOnlyList<ColumnHistory> columns,
     IReadOnlyList<ColumnCheck> checks,
     BlockRelations relations,
+    IReadOnlyList<ColumnMemory> memory,
     double[][] block
 )
 {
@@ -139,10 +140,21 @@ internal sealed class RelationCheck(
     private Incident? FindShift(int column, HashSet<int> broken)
     {
         var cycle = columns[column].Cycle;
-        if (cycle == 0 || checks[column].Summary!.Distinct < 0.75 * cycle)
+        if (cycle == 0)
             return null;
 
-        var shift = relations.FindShift(_correlations, column, broken, block[column].Length);
+        // The relations are weak in some seasons, so a shift lasts until a block refutes it.
+        var rows = block[column].Length;
+        var coversCycle = checks[column].Summary!.Distinct >= 0.75 * cycle;
+        var shift = coversCycle ? relations.FindShift(_correlations, column, broken, rows) : 0;
+        if (
+            shift == 0
+            && memory[column].Shift is not 0 and var earlier
+            && !(
+                coversCycle && relations.RefutesShift(_correlations, column, broken, rows, earlier)
+            )
+        )
+            shift = earlier;
         if (shift == 0)
             return null;
 
@@ -159,7 +171,10 @@ internal sealed class RelationCheck(
             1,
             text,
             Replays.Map(column, (value, _) => first + ((value - first + shift + cycle) % cycle))
-        );
+        )
+        {
+            Value = shift,
+        };
     }
 
     private Incident? FindUnrelated(HashSet<int> broken)

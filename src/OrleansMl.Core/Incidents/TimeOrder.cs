@@ -18,12 +18,15 @@ internal static class TimeOrder
     {
         // Under independence, the sum has 7 degrees of freedom, and exceeds this once in 100,000 columns.
         const double MaxChiSquared = 35;
-        if (IsAutocorrelated(values, sorted))
-            return true;
-        if (sorted.Length < Periods * MinPeriodRows || sorted[0] == sorted[^1])
+        if (!Varies(sorted))
             return false;
 
         var ranks = CenteredRanks(values, sorted);
+        if (AreAutocorrelated(ranks, sorted))
+            return true;
+        if (sorted.Length < Periods * MinPeriodRows)
+            return false;
+
         var between = SplitIntoPeriods(ranks)
             .Sum(period => Math.Pow(period.Sum(), 2) / period.Length);
         return between
@@ -33,24 +36,8 @@ internal static class TimeOrder
     /// <summary>Whether the ranks of consecutive values are significantly correlated.</summary>
     /// <param name="values">The values that are not missing, in the order of their rows.</param>
     /// <param name="sorted">The same values in ascending order.</param>
-    public static bool IsAutocorrelated(double[] values, double[] sorted)
-    {
-        if (sorted.Length < 3 || sorted[0] == sorted[^1])
-            return false;
-
-        var ranks = CenteredRanks(values, sorted);
-
-        var correlation =
-            TensorPrimitives.Dot<double>(ranks.AsSpan(1), ranks.AsSpan(..^1))
-            / TensorPrimitives.SumOfSquares<double>(ranks);
-
-        // In a column that is nearly constant, only the few other values carry information.
-        var informative = Math.Min(
-            sorted.Length,
-            2 * (sorted.Length - sorted.CountBy(value => value).Max(pair => pair.Value))
-        );
-        return correlation > Math.Max(MinCorrelation, StandardErrors / Math.Sqrt(informative));
-    }
+    public static bool IsAutocorrelated(double[] values, double[] sorted) =>
+        Varies(sorted) && AreAutocorrelated(CenteredRanks(values, sorted), sorted);
 
     /// <summary>Divides values into up to eight consecutive periods of equal length.</summary>
     public static double[][] SplitIntoPeriods(double[] values)
@@ -66,12 +53,29 @@ internal static class TimeOrder
         ];
     }
 
+    private static bool Varies(double[] sorted) => sorted.Length >= 3 && sorted[0] != sorted[^1];
+
+    private static bool AreAutocorrelated(double[] ranks, double[] sorted)
+    {
+        var correlation =
+            TensorPrimitives.Dot<double>(ranks.AsSpan(1), ranks.AsSpan(..^1))
+            / TensorPrimitives.SumOfSquares<double>(ranks);
+
+        // In a column that is nearly constant, only the few other values carry information.
+        var informative = Math.Min(
+            sorted.Length,
+            2 * (sorted.Length - sorted.CountBy(value => value).Max(pair => pair.Value))
+        );
+        return correlation > Math.Max(MinCorrelation, StandardErrors / Math.Sqrt(informative));
+    }
+
     private static double[] CenteredRanks(double[] values, double[] sorted)
     {
         var ranks = Array.ConvertAll(values, value =>
-            (double)OrderStatistics.CountAtMost(sorted, value)
-            + OrderStatistics.CountBelow(sorted, value)
-        );
+        {
+            var (below, equal) = OrderStatistics.Locate(sorted, value);
+            return (2.0 * below) + equal;
+        });
         TensorPrimitives.Subtract(ranks, ranks.Average(), ranks);
         return ranks;
     }

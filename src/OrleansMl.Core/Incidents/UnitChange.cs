@@ -17,6 +17,9 @@ internal sealed class UnitChange
     // The evidence, in nats, that converted values must give; there are 30 conversions to try.
     private const double MinEvidence = 12;
 
+    // If fewer of the distinct values recur, most new values are unknown in any unit.
+    private const double MinRecurring = 0.2;
+
     private static readonly double[] Quantiles = [0.1, 0.25, 0.5, 0.75, 0.9];
 
     // Factors slightly off a conversion show how often values match by coincidence.
@@ -28,12 +31,17 @@ internal sealed class UnitChange
     private readonly double _level;
     private readonly int _magnitudes;
     private readonly bool _hasShownRange;
+    private readonly bool _hasRecurringValues;
 
     /// <param name="before">The earlier values in the order of their rows, none of them missing.</param>
     /// <param name="known">Their distinct values, in ascending order.</param>
     public UnitChange(double[] before, double[] known)
     {
         _known = known;
+        _hasRecurringValues =
+            known.Length >= MinDistinct
+            && before.CountBy(value => value).Count(each => each.Value > 1)
+                >= MinRecurring * known.Length;
         var logs = Logs(before);
         // A column that is mostly 0, such as rainfall, has not shown its range yet.
         _hasShownRange = known.Length >= MinDistinctForMixed && logs.Length >= 0.75 * before.Length;
@@ -137,14 +145,15 @@ internal sealed class UnitChange
     }
 
     /// <summary>Uses columns that take recurring values, such as route lengths or sensor steps: the new values are unknown, but convert back to known ones.</summary>
-    private UnitConversion? FindByValues(double[] now)
+    public UnitConversion? FindByValues(double[] now)
     {
+        // The search takes some 200 lookups per value.
+        if (!_hasRecurringValues)
+            return null;
+
         var known = _known;
         double[] values = [.. now.Where(value => value != 0).Distinct()];
-        if (
-            known.Length < MinDistinct
-            || values.Count(value => IsNear(known, value, 0)) > 0.3 * values.Length
-        )
+        if (values.Count(value => IsNear(known, value, 0)) > 0.3 * values.Length)
             return null;
 
         var rounding = RoundingOf(values);

@@ -12,7 +12,7 @@ namespace OrleansMl.Core.Models;
 /// is a name, with an optional split before it (<c>validation.loss</c>; without one: test, else validation), and with
 /// <c>champion.</c> before that for the version which has the alias champion now. <c>warnings.CODE</c> is the number of
 /// warnings with that code, and <c>warnings</c> the number of all warnings. <c>robustness.pgd_accuracy</c> is a metric of the
-/// version's report.
+/// version's report. <see cref="IndependentScores"/> stand in for those of every held-out split.
 /// </summary>
 public sealed class PromotionRule
 {
@@ -225,7 +225,15 @@ public sealed class PromotionRule
                 return CountWarnings(name, metric, who);
             if (metric.Reported is { } reported)
                 return FindReported(reported, who);
-            if (_isPaired && champion?.Paired is { } paired)
+            var isIndependent = UsesIndependentScores(metric, evaluations);
+            if (isIndependent && !metric.OfChampion)
+            {
+                var areKnown = IndependentScores.Of(candidate) is not null;
+                Sources.Add(IndependentScores.Explain(warnings, areKnown));
+                if (!areKnown)
+                    return (null, "");
+            }
+            if (!isIndependent && _isPaired && champion?.Paired is { } paired)
             {
                 evaluations = metric.OfChampion ? paired.Champion : paired.Candidate;
                 var notes =
@@ -239,7 +247,11 @@ public sealed class PromotionRule
                     return (null, "");
             }
 
-            foreach (var split in metric.SplitsIn(evaluations))
+            foreach (
+                var split in isIndependent
+                    ? [IndependentScores.Split]
+                    : metric.SplitsIn(evaluations)
+            )
             {
                 var evaluation = evaluations.FirstOrDefault(e => e.Split == split);
                 if (evaluation is null || FindValue(evaluation, metric.Metric) is not { } value)
@@ -271,6 +283,22 @@ public sealed class PromotionRule
             );
             return (null, "");
         }
+
+        // No honest score reaches the champion's flattered ones, and those of different periods say less than a comparison on the same rows.
+        private bool UsesIndependentScores(
+            PromotionMetric metric,
+            IReadOnlyList<Evaluation> evaluations
+        ) =>
+            metric.Split is not "train"
+            && evaluations.Any(each => each.Split == IndependentScores.Split)
+            && (
+                !_isPaired
+                || IndependentScores.AreOnSameRows(candidate, champion!.Evaluations)
+                || (
+                    champion.Paired is null
+                    && !IndependentScores.AreMissing(champion.Evaluations, champion.Warnings)
+                )
+            );
 
         private (double? Value, string Text) FindReported(ReportedMetric metric, string who)
         {

@@ -30,6 +30,16 @@ public static class OrderStatistics
     public static int CountAtMost(ReadOnlySpan<double> sorted, double bound) =>
         Rank(sorted, bound, orEqual: true);
 
+    /// <summary>Returns how many values are below a value, and how many equal it.</summary>
+    public static (int Below, int Equal) Locate(ReadOnlySpan<double> sorted, double value)
+    {
+        // Most numbers have no ties, which saves the second search.
+        var below = CountBelow(sorted, value);
+        var rest = sorted[below..];
+        var hasTies = rest.Length > 1 && rest[1] <= value;
+        return (below, CountAtMost(hasTies ? rest : rest[..Math.Min(1, rest.Length)], value));
+    }
+
     private static int Rank(ReadOnlySpan<double> sorted, double bound, bool orEqual)
     {
         var low = 0;

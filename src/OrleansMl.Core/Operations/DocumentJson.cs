@@ -11,6 +11,7 @@ namespace OrleansMl.Core.Operations;
 public static class DocumentJson
 {
     private const int MaxShown = 60;
+    private const string NotConverted = "The JSON value could not be converted to ";
 
     private static readonly JsonSerializerOptions Strict = Create();
 
@@ -23,22 +24,26 @@ public static class DocumentJson
         {
             return JsonSerializer.Deserialize<T>(utf8, Strict);
         }
-        catch (JsonException error) when (UnknownKey<T>(utf8) is { } unknown)
+        catch (JsonException error) when (FindProblem<T>(utf8, error) is { } problem)
         {
-            throw new JsonException(unknown, error);
+            throw new JsonException(problem, error);
         }
     }
 
     public static T? Read<T>(string text) => Read<T>(Encoding.UTF8.GetBytes(text));
 
     // Runs only after deserialization has failed.
-    private static string? UnknownKey<T>(ReadOnlySpan<byte> utf8)
+    private static string? FindProblem<T>(ReadOnlySpan<byte> utf8, JsonException error)
     {
+        // The serializer's own message about a value names a .NET type. Those of our converters are better than any from here.
+        var mismatch = error.Message.StartsWith(NotConverted, StringComparison.Ordinal)
+            ? error.Path?.TrimStart('$').TrimStart('.')
+            : null;
         try
         {
             var reader = new Utf8JsonReader(utf8);
             using var document = JsonDocument.ParseValue(ref reader);
-            return UnknownKey(document.RootElement, Strict.GetTypeInfo<T>(), "");
+            return FindProblem(document.RootElement, Strict.GetTypeInfo<T>(), "", mismatch);
         }
         catch (JsonException)
         {
@@ -46,65 +51,100 @@ public static class DocumentJson
         }
     }
 
-    private static string? UnknownKey(JsonElement value, JsonTypeInfo type, string path) =>
+    /// <param name="mismatch">The path of the value that does not fit its type, if any.</param>
+    private static string? FindProblem(
+        JsonElement value,
+        JsonTypeInfo type,
+        string path,
+        string? mismatch
+    ) =>
         (type.Kind, value.ValueKind) switch
         {
             (JsonTypeInfoKind.Object, JsonValueKind.Object) => value
                 .EnumerateObject()
-                .Select(member => UnknownKey(member, type, path))
+                .Select(member => FindProblem(member, type, path, mismatch))
                 .FirstOrDefault(found => found is not null),
             (JsonTypeInfoKind.Dictionary, JsonValueKind.Object) => value
                 .EnumerateObject()
-                .Select(member => UnknownKey(member.Value, Element(type), Join(path, member.Name)))
+                .Select(member =>
+                    FindProblem(member.Value, Element(type), Join(path, member.Name), mismatch)
+                )
                 .FirstOrDefault(found => found is not null),
             (JsonTypeInfoKind.Enumerable, JsonValueKind.Array) => value
                 .EnumerateArray()
-                .Select((item, i) => UnknownKey(item, Element(type), $"{path}[{i}]"))
+                .Select((item, i) => FindProblem(item, Element(type), $"{path}[{i}]", mismatch))
                 .FirstOrDefault(found => found is not null),
-            (JsonTypeInfoKind.None, JsonValueKind.String) => UnknownChoice(value, type, path),
+            // A string fails as a string only if it is invalid Unicode, which the original error says.
+            (_, JsonValueKind.String) when type.Type == typeof(string) => null,
+            _ when path == mismatch =>
+                $"{Prefix(path)}expected {Describe(type)}, got {Describe(value)}.",
             _ => null,
         };
 
-    // The serializer's own message names a .NET type instead of the valid values.
-    private static string? UnknownChoice(JsonElement value, JsonTypeInfo type, string path)
-    {
-        var choices = Nullable.GetUnderlyingType(type.Type) ?? type.Type;
-        if (!choices.IsEnum)
-            return null;
-
-        try
-        {
-            _ = value.Deserialize(type);
-            return null;
-        }
-        catch (JsonException)
-        {
-            var names = Enum.GetValues(choices)
-                .Cast<object>()
-                .Select(choice => JsonSerializer.Serialize(choice, choices, Strict).Trim('"'))
-                .Distinct();
-            var text = value.GetRawText().Trim('"');
-            var shown = text.Length <= MaxShown ? text : $"{text.AsSpan(0, MaxShown)}…";
-            return $"{(path.Length == 0 ? "" : $"{path}: ")}expected one of {string.Join(", ", names)}, got '{shown}'.";
-        }
-    }
-
-    private static string? UnknownKey(JsonProperty member, JsonTypeInfo type, string path)
+    private static string? FindProblem(
+        JsonProperty member,
+        JsonTypeInfo type,
+        string path,
+        string? mismatch
+    )
     {
         var known = type.Properties.FirstOrDefault(property =>
             property.Name.Equals(member.Name, StringComparison.OrdinalIgnoreCase)
         );
         if (known is not null)
-            return UnknownKey(
+            return FindProblem(
                 member.Value,
                 Strict.GetTypeInfo(known.PropertyType),
-                Join(path, member.Name)
+                Join(path, member.Name),
+                mismatch
             );
         var names = type.Properties.Where(IsTaken).Select(property => property.Name);
-        var name =
-            member.Name.Length <= MaxShown ? member.Name : $"{member.Name.AsSpan(0, MaxShown)}…";
-        return $"{(path.Length == 0 ? "" : $"{path}: ")}unknown key '{name}'{NearestName.Hint(member.Name, [.. names])}";
+        return $"{Prefix(path)}unknown key '{Shorten(member.Name)}'{NearestName.Hint(member.Name, [.. names])}";
     }
+
+    private static string Describe(JsonTypeInfo info)
+    {
+        var type = Nullable.GetUnderlyingType(info.Type) ?? info.Type;
+        if (type.IsEnum)
+        {
+            var names = Enum.GetValues(type)
+                .Cast<object>()
+                .Select(choice => JsonSerializer.Serialize(choice, type, Strict).Trim('"'))
+                .Distinct();
+            return $"one of {string.Join(", ", names)}";
+        }
+
+        return Type.GetTypeCode(type) switch
+        {
+            TypeCode.Boolean => "true or false without quotes",
+            >= TypeCode.SByte and <= TypeCode.UInt64 =>
+                "an integer without quotes, within the field's range",
+            >= TypeCode.Single and <= TypeCode.Decimal => "a number without quotes",
+            _ when type == typeof(DateTime) || type == typeof(DateTimeOffset) =>
+                "a timestamp such as 2027-03-01T00:00:00Z",
+            _ when type == typeof(TimeSpan) => "a duration such as 01:30:00",
+            _ => info.Kind switch
+            {
+                JsonTypeInfoKind.None => "a string in the field's format",
+                JsonTypeInfoKind.Enumerable => "an array",
+                _ => "an object",
+            },
+        };
+    }
+
+    private static string Describe(JsonElement value) =>
+        value.ValueKind switch
+        {
+            JsonValueKind.Object => "an object",
+            JsonValueKind.Array => "an array",
+            JsonValueKind.String => $"'{Shorten(value.GetRawText().Trim('"'))}'",
+            _ => Shorten(value.GetRawText()),
+        };
+
+    private static string Shorten(string text) =>
+        text.Length <= MaxShown ? text : $"{text.AsSpan(0, MaxShown)}…";
+
+    private static string Prefix(string path) => path.Length == 0 ? "" : $"{path}: ";
 
     private static bool IsTaken(JsonPropertyInfo property) =>
         property.Set is not null || property.AssociatedParameter is not null;

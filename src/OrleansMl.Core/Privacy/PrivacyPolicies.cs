@@ -105,10 +105,16 @@ public static class PrivacyPolicies
                 Test = manifest.Splits.Test,
             },
             Statistics = [],
-            // The user chose these two options. The others were inferred from the rows.
+            // The user chose these options. The others were inferred from the rows.
             Form =
-                manifest.Form is { } form && (form.Missing, form.KeepWords) is not (null, null)
-                    ? new TableOptions { Missing = form.Missing, KeepWords = form.KeepWords }
+                manifest.Form is { } form
+                && (form.Missing, form.KeepWords, form.LastYear) is not (null, null, null)
+                    ? new TableOptions
+                    {
+                        Missing = form.Missing,
+                        KeepWords = form.KeepWords,
+                        LastYear = form.LastYear,
+                    }
                     : null,
             Rows = policy.Rows ?? 0,
             Bytes = 0,

@@ -14,6 +14,9 @@ public sealed record ChampionProgress
     /// <summary>The version of the dataset that the last update learned.</summary>
     public int Dataset { get; init; }
 
+    /// <summary>The version of the open rows that the last update learned; null if there were none.</summary>
+    public int? Open { get; init; }
+
     /// <summary>The version that was trained from scratch, because the champion is no basis for updates, or the last one that learned from a topic; null if there is none.</summary>
     public int? Basis { get; init; }
 }

@@ -19,14 +19,16 @@ public static class CycleConfigs
         "row_class",
     ];
 
-    // The stored rows have their features already, and the flow decides on the promotion.
+    // The stored rows have their features and only mature labels, and the flow decides on the promotion.
     private static readonly string[] RemovedKeys =
     [
         "name",
         "features",
         "time",
+        "outcomes",
         "promotion",
         "rows",
+        "open_rows",
         "replay",
         "consolidation",
         "distillation",
@@ -34,13 +36,17 @@ public static class CycleConfigs
     ];
 
     /// <summary>Returns the configuration that learns the rows which were added since a version's training.</summary>
+    /// <param name="open">The open rows, or null. With them, the update needs no added rows.</param>
     public static string OfUpdate(
         RetrainedTask champion,
         DatasetManifest rows,
-        ModelVersionId start
+        ModelVersionId start,
+        DatasetVersionId? open = null
     )
     {
         var root = Keep(Read(champion.Config.Source), UpdateKeys.Contains);
+        if (open is not null)
+            root = (MappingNode)DocumentWriter.Put(root, "open_rows", Text($"{open}"));
         return Write(root, champion, rows, ("start_from", Text($"{start}")), ("rows", Word("new")));
     }
 
@@ -68,6 +74,17 @@ public static class CycleConfigs
             ? Write(root, champion, rows, ("refit", Word("true")))
             : Write(root, champion, rows);
     }
+
+    /// <summary>Returns the configuration of a constant with the champion's inputs and outputs: one tree whose rows are too few to be split.</summary>
+    public static string OfConstant(RetrainedTask champion, DatasetManifest rows) =>
+        Write(
+            Keep(Read(champion.Config.Source), UpdateKeys.Contains),
+            champion,
+            rows,
+            ("model_type", Word("trees")),
+            ("trees", Read("num_iterations: 1\nmin_data_in_leaf: 1000000000")),
+            ("refit", Word("true"))
+        );
 
     /// <summary>Returns the champion's own configuration for a later version of its dataset.</summary>
     /// <param name="start">The version to which the new rows are added; null to train from scratch.</param>
@@ -100,10 +117,15 @@ public static class CycleConfigs
             ("dataset", Text($"{rows.Id}")),
             .. own,
         ];
-        var lineage = champion.Version.Lineage;
+
+        // Features are read as of the time, and as an input it gives only its cycles.
+        var data = champion.Version.Lineage.Data;
         if (
-            lineage.Data is { Time: { } time } data
-            && data.Inputs.Any(input => input.Feature is not null)
+            (data?.Time ?? champion.Config.CrossValidation?.Time) is { } time
+            && (
+                champion.Inputs.Contains(time)
+                || data?.Inputs.Any(input => input.Feature is not null) is true
+            )
         )
             entries.Add(("time", Text(time)));
 

@@ -12,24 +12,14 @@ public interface IOutcomeRowStore
     /// <summary>Counting stops here.</summary>
     const int MaxCounted = 100_000;
 
-    /// <summary>Returns the row of each known key: the one that has an outcome, or else the latest.</summary>
-    Task<IReadOnlyDictionary<string, (string Id, int Row)>> FindByKeyAsync(
+    /// <summary>Returns the row that each report is about; null if its key is unknown. Keys are compared as values, like everywhere else.</summary>
+    Task<KeyMatch?[]> FindByKeyAsync(
         string model,
-        IReadOnlyList<string> keys,
+        IReadOnlyList<KeyedReport> reports,
         CancellationToken cancellationToken
     );
 
-    /// <summary>
-    /// Applies corrections, outcomes that replace a default, and reports that an outcome is unobservable, in one transaction.
-    /// </summary>
-    /// <returns>A status for each outcome.</returns>
-    Task<JoinStatus[]> ReviseAsync(
-        JoinContext context,
-        IReadOnlyList<GroundTruthOutcome> outcomes,
-        CancellationToken cancellationToken
-    );
-
-    /// <summary>Gives an outcome to the oldest predictions that have none, and counts it. Predictions that repeat a key get none.</summary>
+    /// <summary>Gives an outcome to the oldest predictions that have none, and counts it. Of a case's predictions, only the latest gets it.</summary>
     /// <param name="wait">Within this time, predictions with the same key are one case.</param>
     /// <returns>How many predictions were examined; 0 once none is left.</returns>
     Task<int> ApplyDefaultAsync(
@@ -41,23 +31,34 @@ public interface IOutcomeRowStore
         CancellationToken cancellationToken
     );
 
-    /// <summary>Counts the uncollected predictions from before a time, up to a limit.</summary>
-    /// <param name="hasOutcome">Whether to count those with an outcome, or those without.</param>
+    /// <summary>Counts uncollected predictions, up to a limit.</summary>
     Task<long> CountAsync(
         string model,
-        DateTimeOffset before,
-        bool hasOutcome,
+        PredictionRange range,
         int limit,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns whether many uncollected outcomes are all alike, while many predictions of the same period have none.</summary>
-    Task<bool> HasOnlyOneOutcomeAsync(string model, CancellationToken cancellationToken);
+    /// <summary>Keeps the predictions of a period that no cycle has claimed from ever becoming rows, and from getting a default outcome.</summary>
+    /// <param name="onlyWithoutKey">Whether that applies only to the open ones whose request had no key.</param>
+    /// <returns>How many there were.</returns>
+    Task<int> LeaveOutAsync(
+        string model,
+        DateTimeOffset from,
+        DateTimeOffset before,
+        bool onlyWithoutKey,
+        CancellationToken cancellationToken
+    );
 
-    /// <summary>Claims the oldest uncollected outcomes, including those of an interrupted claim, in the order of their predictions.</summary>
+    /// <summary>
+    /// Claims the oldest uncollected outcomes of the predictions from before a time, and at any age those that were claimed before, as a
+    /// corrected one was. They are in the order of their predictions.
+    /// </summary>
+    /// <param name="knownBy">New outcomes that arrived later stay.</param>
     Task<IReadOnlyList<OutcomeRow>> ClaimAsync(
         string model,
         DateTimeOffset before,
+        DateTimeOffset knownBy,
         int limit,
         CancellationToken cancellationToken
     );
@@ -78,6 +79,9 @@ public interface IOutcomeRowStore
 
     /// <summary>Adds to <see cref="RetrainingState.UnknownOutcomes"/>.</summary>
     Task CountUnknownAsync(string model, int outcomes, CancellationToken cancellationToken);
+
+    /// <summary>Adds to <see cref="RetrainingState.AmbiguousOutcomes"/>.</summary>
+    Task CountAmbiguousAsync(string model, int outcomes, CancellationToken cancellationToken);
 
     Task<RetrainingState> GetStateAsync(string model, CancellationToken cancellationToken);
 

@@ -12,9 +12,6 @@ public sealed class InputScreen
     private const int MinBlockRows = 32;
     private const int MinRowsForSmallFactor = 256;
 
-    // One such value would ruin the scale of a linear model or a network. No heavy tail reaches it.
-    private const double AbsurdFactor = 1e6;
-
     private readonly SamplePlan _plan;
     private readonly IncidentDetector _detector;
 
@@ -51,10 +48,20 @@ public sealed class InputScreen
         );
     }
 
+    /// <summary>Returns the new rows that show a fault alone.</summary>
+    internal IEnumerable<(int Row, HoldReason Reason)> CheckRows() =>
+        _plan
+            .Inputs.Zip(_values)
+            .Where(each => each.First.Sampled is { IsCategory: false, IsOpaque: false })
+            .SelectMany(each =>
+                FarValues.Find(each.First.Column.Name, each.Second[.._first], each.Second[_first..])
+            );
+
     /// <summary>Returns the faults of the next block, the certain ones first.</summary>
-    internal IEnumerable<HoldReason> Check(int start, int end)
+    /// <param name="added">Its rows, without those that are held for <see cref="CheckRows"/>.</param>
+    internal IEnumerable<HoldReason> Check(IReadOnlyList<int> added)
     {
-        var rows = Math.Max(end - start, MinBlockRows);
+        var rows = Math.Max(added.Count, MinBlockRows);
         for (
             var block = Math.Min(PrecedingBlocks, _first / rows);
             _findings is null && block > 0;
@@ -64,8 +71,16 @@ public sealed class InputScreen
                 .Check(Slice(_first - (block * rows), _first - ((block - 1) * rows)), _memory)
                 .Remember([]);
 
-        // A few rows are checked together with those before them.
-        _findings = _detector.Check(Slice(Math.Max(0, _first + end - rows), _first + end), _memory);
+        // A few rows are checked together with the newest sound ones.
+        var from = Math.Max(0, _first + added.Count - rows);
+        _findings = _detector.Check(
+            [
+                .. _values.Select(column =>
+                    column[from.._first].Concat(added.Select(row => column[_first + row])).ToArray()
+                ),
+            ],
+            _memory
+        );
         return _findings
             .Incidents.Where(incident =>
                 incident.IsCertain
@@ -91,36 +106,6 @@ public sealed class InputScreen
                             or IncidentCause.Zeros,
                 Inputs = [.. incident.Columns.Select(column => _plan.Inputs[column].Column.Name)],
             });
-    }
-
-    /// <summary>Returns the new rows with a number that is far larger than all earlier ones of its input.</summary>
-    internal IEnumerable<(int Row, HoldReason Reason)> FindAbsurdRows()
-    {
-        foreach (var (input, values) in _plan.Inputs.Zip(_values))
-        {
-            var largest = values
-                .Take(_first)
-                .Where(double.IsFinite)
-                .Select(Math.Abs)
-                .DefaultIfEmpty()
-                .Max();
-            if (input.Sampled.IsCategory || largest == 0)
-                continue;
-
-            var name = input.Column.Name;
-            var reason = new HoldReason(
-                "implausible_inputs",
-                $"Their value of '{name}' is over a million times the largest earlier one."
-            )
-            {
-                Inputs = [name],
-            };
-            for (var row = _first; row < values.Length; row++)
-            {
-                if (Math.Abs(values[row]) > AbsurdFactor * largest)
-                    yield return (row - _first, reason);
-            }
-        }
     }
 
     /// <summary>Ends the block. The values of one that is learned become the normal ones.</summary>

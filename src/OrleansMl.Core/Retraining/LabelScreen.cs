@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using static System.FormattableString;
@@ -20,34 +21,38 @@ internal sealed class LabelScreen(
 
     // Holidays come close to this factor.
     private const double MinFactor = 3;
-
-    // A label this many ranges outside those of all earlier rows is no season or trend, and neither is such a factor.
-    private const double MaxRanges = 10;
-    private const double CertainFactor = 8;
     private const int MinIncidentOutliers = 3;
 
     // Fewer rows of a new class are probably typing errors.
     private const int MinClassRows = 5;
 
-    // The log-likelihood ratio in favor of inverted labels: the most that one row adds, and the least that a run needs.
-    private const double MaxRowEvidence = 3;
+    // The log-likelihood ratio in favor of inverted labels that a run needs.
     private const double MinRunEvidence = 20;
-    private const int MinRunRows = 30;
     private const int MaxRuns = 16;
+
+    // Real errors come in runs too, so restoring the numbers must divide their errors by this factor.
+    private const double MinRestoredGain = 2.5;
+
+    // A week of little traffic has no more rows.
+    private const int MinBlockRows = 16;
 
     // So few rows next to faulty ones are no evidence that the fault began or ended there.
     private const int EdgeRows = 10;
 
-    private const double MirroredCorrelation = -0.5;
-    private const double MinConfidence = 0.6;
+    // The negative correlation of mirrored numbers, also in standard errors.
+    private const double MinMirroring = 0.5;
+    private const double MinMirroringErrors = 3.3;
+
     private const double MinExchanged = 0.15;
+
+    public static bool IsInversion(HoldReason? reason) => reason is { Cause: Inverted };
 
     /// <summary>Returns the fault of each row that shows one alone or as a part of a run; null for the others.</summary>
     public HoldReason?[] CheckRows()
     {
         var reasons = CheckValues();
-        if (task is { IsClassifier: true, Classes.Count: 2 })
-            FindInvertedRuns(reasons);
+        foreach (var evidence in LabelInversions.Weigh(task, rows, ListStatistics()))
+            FindInvertedRuns(reasons, evidence);
 
         return reasons;
     }
@@ -85,7 +90,7 @@ internal sealed class LabelScreen(
         var sums = OutcomeSums.Of(evaluator, joined);
         foreach (var scored in joined.Select(row => row.Score(evaluator)).OfType<ScoredRow>())
             evaluator.Add(sums, scored);
-        if (sums.Rows < MinRunRows)
+        if (sums.Rows < MinBlockRows)
             return null;
 
         var numbers = sums[OutcomeSums.ActualByPredicted];
@@ -94,14 +99,15 @@ internal sealed class LabelScreen(
             new OutcomeBlock(default, default, sums),
             isLossHigh
         );
-        var change = Math.Abs(Math.Log(Math.Abs(numbers.Numerator / numbers.Denominator)));
+        var change = Math.Abs(Math.Log(Math.Abs(FitFactor(numbers))));
         switch (found)
         {
             // A weak model ranks some blocks wrongly, but their labels are then still likelier than the opposite ones.
-            case (Inverted, var message) when !task.IsClassifier || block.Sum(WeighInversion) > 0:
+            case (Inverted, var message)
+                when !task.IsClassifier || block.Sum(LabelInversions.WeighOpposite) > 0:
                 return new(Inverted, message);
             case (Rescaled, var message) when !(change < Math.Log(MinFactor)):
-                return new(Rescaled, message) { IsCertain = change > Math.Log(CertainFactor) };
+                return new(Rescaled, message) { IsCertain = false };
         }
 
         if (!isLossHigh)
@@ -110,7 +116,7 @@ internal sealed class LabelScreen(
         if (
             numbers.CrossDeviations
                 / Math.Sqrt(numbers.NumeratorDeviations * numbers.DenominatorDeviations)
-            < MirroredCorrelation
+            < -Math.Max(MinMirroring, MinMirroringErrors / Math.Sqrt(sums.Rows))
         )
             return new(Inverted, "The labels look inverted: they fall where the predictions rise.")
             {
@@ -120,15 +126,12 @@ internal sealed class LabelScreen(
         // Exchanged classes, and a rare class that is inverted, leave too few rows of some class for the check above.
         var accuracy = sums[MetricNames.Accuracy].Estimate()?.Value;
         return
-            (
-                accuracy < 0.5 / task.Classes.Count
-                || CountExchanged(block) >= MinExchanged * block.Count
-            )
-            && block.Average(row => row.Prediction.Value.Confidence) >= MinConfidence
+            accuracy < 0.5 / task.Classes.Count
+            || CountExchanged(block) >= MinExchanged * block.Count
             ? new(
                 Inverted,
                 Invariant(
-                    $"The labels look exchanged: only {100 * accuracy:0}% of them match the predictions, which are confident."
+                    $"The labels look exchanged: only {100 * accuracy:0}% of them match the predictions."
                 )
             )
             {
@@ -137,17 +140,20 @@ internal sealed class LabelScreen(
             : null;
     }
 
-    private static double WeighInversion(OutcomeRow row)
-    {
-        var predicted = row.Prediction.Value;
-        return
-            predicted.Probabilities?.TryGetValue(
-                predicted.MatchClass(row.Truth!.Value.AsText()!),
-                out var probability
-            ) == true
-            ? Math.Clamp(Math.Log((1 - probability) / probability), -MaxRowEvidence, MaxRowEvidence)
-            : 0;
-    }
+    // Least squares through the origin. A ratio of means would be arbitrary for labels around 0.
+    private static double FitFactor(RatioSums numbers) =>
+        (numbers.CrossDeviations + (numbers.Numerator * numbers.Denominator / numbers.Count))
+        / (
+            numbers.DenominatorDeviations
+            + (numbers.Denominator * numbers.Denominator / numbers.Count)
+        );
+
+    private List<ColumnStatistics> ListStatistics() =>
+        [
+            .. dataset
+                .Statistics.SelectMany(split => split.Columns)
+                .Where(column => column.Column == task.Label),
+        ];
 
     /// <summary>Returns how many more rows would be right if two or more classes changed their names.</summary>
     private int CountExchanged(IReadOnlyList<OutcomeRow> block)
@@ -170,10 +176,7 @@ internal sealed class LabelScreen(
 
     private void FindOutliers(HoldReason?[] reasons)
     {
-        var statistics = dataset
-            .Statistics.SelectMany(split => split.Columns)
-            .Where(column => column.Column == task.Label)
-            .ToList();
+        var statistics = ListStatistics();
         if (
             statistics.Min(column => column.Minimum) is not { } min
             || statistics.Max(column => column.Maximum) is not { } max
@@ -181,41 +184,30 @@ internal sealed class LabelScreen(
         )
             return;
 
-        var margin = MaxRanges * (max - min);
+        var range = new LabelRange(min, max);
         var reason = new HoldReason(
             "implausible_labels",
             Invariant(
                 $"Their labels lie far outside the range of all earlier ones, {min:G4} to {max:G4}."
             )
         );
-        // Placeholders for an unknown outcome stand out sooner.
+
+        // Several are an incident, whose small labels are not as far.
         foreach (
-            var row in FindOutside((max - min) / 2)
-                .Where(row =>
-                    rows[row].Truth!.Value.AsNumber() is 0 or -1 or -99 or -999 or 999 or 9999
-                )
+            var row in Find(
+                Find(range.IsFar).Count < MinIncidentOutliers
+                    ? range.IsImplausible
+                    : label => range.Excludes(label)
+            )
         )
             reasons[row] = reason;
 
-        var outliers = FindOutside(margin);
-
-        // Several are an incident, whose small labels stay within the margin.
-        foreach (var row in outliers.Count < MinIncidentOutliers ? outliers : FindOutside(0))
-            reasons[row] = reason;
-
-        foreach (var (first, next) in outliers.Zip(outliers.Skip(1)))
-        {
-            if (next - first <= EdgeRows)
-                Array.Fill(reasons, reason, first, next - first);
-        }
-
-        List<int> FindOutside(double distance) =>
+        List<int> Find(Func<double, bool> isOutside) =>
             [
                 .. Enumerable
                     .Range(0, rows.Count)
                     .Where(row =>
-                        rows[row].Truth!.Value.AsNumber() is { } actual
-                        && (actual < min - distance || actual > max + distance)
+                        rows[row].Truth!.Value.AsNumber() is { } actual && isOutside(actual)
                     ),
             ];
     }
@@ -225,15 +217,10 @@ internal sealed class LabelScreen(
     {
         var labels = rows.Select(row => task.SpellLabel(row)!).ToList();
         var counts = labels.CountBy(label => label).ToDictionary();
-        var hasLostClass = task.Classes.Any(name =>
-            !counts.ContainsKey(name)
-            && rows.Sum(row => row.Prediction.Value.Probabilities?.GetValueOrDefault(name) ?? 0)
-                >= MinClassRows
-        );
         var unknown = counts
             .Where(each =>
                 ClassSpelling.Find(task.Classes, each.Key) is null
-                && (task.IsBinary || hasLostClass || each.Value < MinClassRows)
+                && (task.IsBinary || each.Value < MinClassRows || IsRenamed(each.Key, labels))
             )
             .ToDictionary(
                 each => each.Key,
@@ -246,21 +233,44 @@ internal sealed class LabelScreen(
             reasons[index] = unknown.GetValueOrDefault(label);
     }
 
-    // An incident begins and ends anywhere, so the runs with the most evidence are checked, and not fixed blocks.
-    private void FindInvertedRuns(HoldReason?[] reasons)
+    /// <summary>
+    /// Checks whether a known class is absent all around a new one's rows, although the predictions there promise it half as many. The whole
+    /// cycle need not lack it, because late outcomes mix the rows of an incident with those from before and after.
+    /// </summary>
+    private bool IsRenamed(string name, List<string> labels)
     {
-        double[] evidence = [.. rows.Select(WeighInversion)];
+        var first = labels.IndexOf(name);
+        var last = labels.LastIndexOf(name);
+        var count = labels.Count(label => label == name);
+        return task
+            .Classes.Except(labels[first..last])
+            .Any(known =>
+            {
+                var start = labels.LastIndexOf(known, first) + 1;
+                var end = labels.IndexOf(known, last) is >= 0 and var next ? next : labels.Count;
+                var promised = rows.Take(start..end)
+                    .Sum(row => row.Prediction.Value.Probabilities?.GetValueOrDefault(known) ?? 0);
+                return 2 * promised >= count;
+            });
+    }
+
+    // An incident begins and ends anywhere, so the runs with the most evidence are checked, and not fixed blocks.
+    private void FindInvertedRuns(HoldReason?[] reasons, double[] evidence)
+    {
         for (var run = 0; run < MaxRuns; run++)
         {
             var (start, end, sum) = RowRuns.FindLargest(evidence);
             if (sum < MinRunEvidence)
                 return;
 
+            var isLossHigh = task.IsClassifier
+                ? task.Classes.Count > 2
+                : sum / (end - start) > Math.Log(MinRestoredGain);
             start = start < EdgeRows ? 0 : start;
             end = rows.Count - end < EdgeRows ? rows.Count : end;
-
-            if (CheckBlock([.. rows.Take(start..end)], isLossHigh: false) is { } reason)
-                Array.Fill(reasons, reason, start, end - start);
+            var reason = CheckBlock([.. rows.Take(start..end)], isLossHigh);
+            for (var row = start; row < end && IsInversion(reason); row++)
+                reasons[row] ??= reason;
             Array.Fill(evidence, -MinRunEvidence, start, end - start);
         }
     }

@@ -19,7 +19,7 @@ public static class OutcomeBatches
         RetrainedTask task
     )
     {
-        var inputs = rows.Select(row => JsonElement.Parse(row.Prediction.Inputs!)).ToList();
+        var inputs = ServedRows.ReadColumns([.. rows.Select(row => row.Prediction.Inputs!)]);
         var trained = task.Inputs.Concat(task.Weights).Append(task.Label).ToHashSet();
         List<DatasetColumn> schema = [];
         List<ColumnBatch> columns = [];
@@ -37,16 +37,7 @@ public static class OutcomeBatches
             columns.Add(ToColumn(schema[^1], cells));
         }
 
-        var splitter = new SplitAssigner(new SplitPolicy());
-        byte[] splits =
-        [
-            .. rows.Select(row =>
-                splitter.Assign(
-                    SplitAssigner.Mix(KeyHash.Of(row.Prediction.Id) + (ulong)row.Prediction.Row),
-                    ""
-                )
-            ),
-        ];
+        byte[] splits = [.. rows.Select(row => SplitOf(row.Identity))];
         return (schema, new DatasetBatch(rows.Count, splits, columns));
 
         Func<OutcomeRow, int, string?> ReaderOf(string name)
@@ -58,14 +49,29 @@ public static class OutcomeBatches
             if (name == OutcomeColumns.Time.Name)
                 return (row, _) =>
                     DatasetDates.Format(DatasetDates.Of(row.Prediction.At.UtcDateTime));
+            if (name == OutcomeColumns.KnownAt.Name)
+                return (row, _) =>
+                    row.KnownAt is { } at
+                        ? DatasetDates.Format(DatasetDates.Of(at.UtcDateTime))
+                        : null;
+            if (name == OutcomeColumns.Weight.Name)
+                return (row, _) =>
+                    row.Weight == 1 ? null : row.Weight.ToString("R", CultureInfo.InvariantCulture);
             if (name == task.Label)
                 return (row, _) => task.SpellLabel(row);
 
             var omitted = task.Weights.Contains(name) ? FindMean(dataset, name) : null;
-            return (_, index) =>
-                inputs[index].TryGetProperty(name, out var value) ? value.ToString() : omitted;
+            var served = inputs.GetValueOrDefault(name);
+            return (_, index) => served?[index] ?? omitted;
         }
     }
+
+    /// <summary>
+    /// Checks whether a prediction may be learned before it is mature. The others, a fixed fifth, are the validation and test rows. Once
+    /// mature, they can judge the versions that learned their neighbors.
+    /// </summary>
+    public static bool IsLearnedYoung((string Id, long Row) prediction) =>
+        SplitOf(prediction) == DatasetSplits.Train;
 
     /// <summary>Returns rows with other columns. Those that they lack are missing.</summary>
     public static DatasetBatch Project(
@@ -121,6 +127,12 @@ public static class OutcomeBatches
         columns[place] = ToColumn(schema[place], cells);
         return batch with { Columns = columns };
     }
+
+    private static byte SplitOf((string Id, long Row) prediction) =>
+        new SplitAssigner(new SplitPolicy()).Assign(
+            SplitAssigner.Mix(KeyHash.Of(prediction.Id) + (ulong)prediction.Row),
+            ""
+        );
 
     private static string? FindMean(DatasetManifest dataset, string name) =>
         dataset

@@ -15,25 +15,41 @@ public static class OutcomeColumns
 
     public static DatasetColumn Time { get; } = Create(OutcomeSource.TimeColumn, ColumnKind.Date);
 
+    /// <summary>When the outcome arrived. Missing for a default outcome, an implied label, and where that is unknown.</summary>
+    public static DatasetColumn KnownAt { get; } =
+        Create(OutcomeSource.KnownAtColumn, ColumnKind.Date);
+
+    /// <summary>What a row counts for, in addition to a weight of the user's. A missing one is 1.</summary>
+    public static DatasetColumn Weight { get; } =
+        Create(OutcomeSource.WeightColumn, ColumnKind.Number);
+
     /// <summary>The cause for which a row is held back. Only the held dataset has it.</summary>
     public static DatasetColumn Cause { get; } = Create(OutcomeSource.CauseColumn, ColumnKind.Text);
 
     public static bool IsOwn(string name) => OutcomeSource.Columns.Contains(name);
 
     /// <summary>Returns the columns for outcomes that follow some rows: theirs, the kept ones and those of the prediction.</summary>
+    /// <param name="isUpgrading">Whether silos of the previous release may run, which know neither arrivals nor weights.</param>
     public static IReadOnlyList<DatasetColumn> Of(
         IReadOnlyList<DatasetColumn> earlier,
         RetrainedTask task,
-        RetrainingPolicy policy
+        RetrainingPolicy policy,
+        bool isUpgrading = false
     )
     {
         var trained = task.Inputs.Concat(task.Weights).Append(task.Label).ToHashSet();
         var kept = KeptColumns.Of(policy).Except(trained).ToList();
 
+        // When a label was known can reveal it, and a training on these rows would not know to leave that column out.
+        var knownAt =
+            task.Config.Outcomes?.KnownAt is { } known && !kept.Contains(known) ? known : null;
+
         // Columns that no request has stay too, because an erasure finds the earlier rows by them. A key may be any text.
         var columns = earlier
             .Where(column =>
-                !IsOwn(column.Name) && (trained.Contains(column.Name) || IsScalar(column))
+                !IsOwn(column.Name)
+                && column.Name != knownAt
+                && (trained.Contains(column.Name) || IsScalar(column))
             )
             .Select(column =>
                 kept.Contains(column.Name) && column.Kind is not ColumnKind.Date
@@ -48,6 +64,7 @@ public static class OutcomeColumns
             Id,
             Row,
             Time,
+            .. isUpgrading ? [] : new[] { KnownAt, Weight },
         ];
     }
 

@@ -8,5 +8,11 @@ namespace OrleansMl.Core.Retraining;
 /// <param name="IsRepeated">Whether it was claimed before, so that a dataset may have its row already.</param>
 public sealed record OutcomeRow(LoggedPrediction Prediction, GroundTruth? Truth, bool IsRepeated)
 {
+    /// <summary>When the first report arrived; null for a default outcome, an implied label, and where that was not stored.</summary>
+    public DateTimeOffset? KnownAt { get; init; }
+
+    /// <inheritdoc cref="OutcomeColumns.Weight"/>
+    public double Weight { get; init; } = 1;
+
     public (string Id, long Row) Identity => (Prediction.Id, Prediction.Row);
 }

@@ -45,6 +45,13 @@ public sealed class OutcomeScreen(
         var found = _labels.CheckRows();
         var subjects = found.OfType<HoldReason>().SelectMany(reason => reason.Subjects).ToHashSet();
         var reasons = Array.ConvertAll(found, reason => IsAccepted(reason) ? null : reason);
+        foreach (var (row, reason) in inputs?.CheckRows() ?? [])
+        {
+            subjects.UnionWith(reason.Subjects);
+            if (reasons[row] is not { IsCertain: true } && !IsAccepted(reason))
+                found[row] = reasons[row] = reason;
+        }
+
         var losses = memory.Losses.ToList();
         var suspectRows = memory.SuspectRows;
         var blocks = Math.Max(
@@ -52,33 +59,52 @@ public sealed class OutcomeScreen(
             rows.Count / Math.Clamp(rows.Count / MaxBlocks, MinBlockRows, MaxBlockRows)
         );
         List<(int Start, int End, HoldReason Reason, double Usual)> held = [];
+        OpenIncident? incident = null;
         for (var block = 0; block < blocks; block++)
         {
             var start = rows.Count * block / blocks;
             var end = rows.Count * (block + 1) / blocks;
-            var open = Enumerable
+            var isNew = suspectRows < lastingRows;
+            var hasUncertainRun = false;
+            for (var row = start; row < end; row++)
+            {
+                if (found[row] is not { IsCertain: false })
+                    continue;
+
+                hasUncertainRun = true;
+                reasons[row] = isNew ? reasons[row] : null;
+            }
+
+            var withInputs = Enumerable
                 .Range(start, end - start)
-                .Where(row => reasons[row] is null)
+                .Where(row => reasons[row] is not { Inputs: [_, ..] })
                 .ToList();
+            var open = withInputs.FindAll(row => reasons[row] is null);
             var loss = open.Count == 0 ? 0 : Pool(open.Average(row => _losses[row]));
             var usual = FindUsualLoss(losses.TakeLast(KeptLosses)) ?? FindTestLoss();
             var isHigh = loss > HighLoss * usual;
             var isExtreme =
                 loss > ExtremeLoss * usual && losses.TakeLast(KeptLosses).All(each => loss > each);
-            var suspects = (inputs?.Check(start, end) ?? [])
+            var suspects = (inputs?.Check(withInputs) ?? [])
                 .Append(_labels.CheckBlock(open.ConvertAll(row => rows[row]), isHigh))
                 .OfType<HoldReason>()
                 .Where(reason => reason.IsCertain || (reason.ResemblesDrift ? isExtreme : isHigh))
                 .ToList();
             subjects.UnionWith(suspects.SelectMany(reason => reason.Subjects));
-            suspectRows = suspects.Count == 0 ? 0 : suspectRows + end - start;
+            suspectRows = suspects.Count == 0 && !hasUncertainRun ? 0 : suspectRows + end - start;
 
-            var isNew = suspectRows - (end - start) < lastingRows;
             var fault = suspects.Find(reason =>
                 !IsAccepted(reason)
                 && (isNew || (reason.IsCertain && !(loss < HarmfulLoss * usual)))
             );
             inputs?.Conclude(isHeld: fault is not null);
+            incident = fault is null
+                ? FindIncident(
+                    reasons[start..end].FirstOrDefault(LabelScreen.IsInversion),
+                    withInputs.Where(row => LabelScreen.IsInversion(reasons[row])),
+                    usual
+                )
+                : FindIncident(fault, open, usual);
             if (fault is not null)
                 held.Add(
                     fault.SpansCycle
@@ -92,8 +118,19 @@ public sealed class OutcomeScreen(
         foreach (var (start, end, reason, usual) in held)
             Hold(reasons, start, end, reason, usual);
 
-        foreach (var (row, reason) in inputs?.FindAbsurdRows() ?? [])
-            reasons[row] ??= IsAccepted(reason) ? null : reason;
+        if (
+            memory.Incident is { } earlier
+            && memory.SuspectRows < lastingRows
+            && !IsAccepted(earlier.Reason)
+        )
+        {
+            var (start, end) = earlier.FindRest(
+                _losses[..(rows.Count / blocks)],
+                areSquaredErrors: !task.IsClassifier
+            );
+            for (var row = start; row < end; row++)
+                reasons[row] ??= earlier.Reason;
+        }
 
         return (
             reasons,
@@ -101,6 +138,7 @@ public sealed class OutcomeScreen(
             {
                 Losses = [.. losses.TakeLast(KeptLosses)],
                 SuspectRows = suspectRows,
+                Incident = incident,
                 Accepted =
                     rows.Count < MinRowsForLoss
                         ? memory.Accepted
@@ -134,6 +172,18 @@ public sealed class OutcomeScreen(
                 task.IsClassifier ? MetricNames.LogLoss : MetricNames.RootMeanSquaredError
             )
             ?.Value;
+
+    private OpenIncident? FindIncident(HoldReason? reason, IEnumerable<int> faulty, double? usual)
+    {
+        var loss = faulty.Select(row => _losses[row]).DefaultIfEmpty().Average();
+        return
+            reason is not null
+            && usual is { } sound and > 0
+            && Pool(loss) > HighLoss * sound
+            && double.IsFinite(loss)
+            ? new(reason, loss, task.IsClassifier ? sound : sound * sound)
+            : null;
+    }
 
     /// <summary>Holds a block, and the rows next to it whose losses show that the fault extends to them.</summary>
     private void Hold(HoldReason?[] reasons, int start, int end, HoldReason reason, double usual)

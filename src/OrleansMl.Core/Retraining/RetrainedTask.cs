@@ -5,8 +5,10 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Tasks.Classification;
 
 namespace OrleansMl.Core.Retraining;
@@ -45,6 +47,19 @@ public sealed class RetrainedTask
     public bool IsClassifier => Live.Evaluator is ClassificationEvaluator;
 
     public bool IsBinary => Config.Outputs[0].Type is FeatureType.Binary;
+
+    /// <summary>
+    /// Whether open rows alone can update the version, which needs the correction of trees or of a linear model. The configuration of an
+    /// update does not show that a network is linear, but its lineage names open rows only if it could learn them.
+    /// </summary>
+    public bool LearnsOpenRows =>
+        Version.Lineage.OpenRows is not null
+        || Config.ModelType is ModelType.Trees
+        || Config.Members.Any(member => member.ModelType is ModelType.Trees)
+        || (
+            Config is { ModelType: ModelType.Network, StartFrom: null, HasKernel: false }
+            && AutomaticSettings.HasLinearScores(Config)
+        );
 
     public IReadOnlyList<string> Classes =>
         Version.Signature.ClassLabels is [_, ..] named ? named : ["false", "true"];

@@ -1,4 +1,7 @@
+using System.IO.Hashing;
+using System.Text;
 using OrleansMl.Contracts.Flows;
+using OrleansMl.Core.Flows;
 
 namespace OrleansMl.Core.Retraining;
 
@@ -11,12 +14,15 @@ public static class RetrainingFlow
     public const string LearnEvents = "learn-events";
     public const string Prune = "prune-versions";
 
+    private const int FirstDailyHour = 2;
+    private const int DailyHours = 4;
+
     public static string Write(string model) =>
         $$"""
             triggers:
               - outcomes: "{{model}}"
             # Outcomes that arrive slowly are learned once a day.
-            schedule: { cron: "17 3 * * *" }
+            schedule: { cron: "{{DailyCronOf(model)}}" }
             steps:
               collect:
                 do: {{Collect}}
@@ -64,9 +70,22 @@ public static class RetrainingFlow
 
     /// <summary>Checks whether a flow has a step of a type.</summary>
     public static bool HasStep(FlowSnapshot? flow, string type) =>
-        flow?.Document.Contains(type, StringComparison.Ordinal) is true;
+        flow is not null
+        && FlowDocument.TryParse(flow.Document, out var plan, out _)
+        && plan.Document.Steps.Values.Any(step => step.Do == type);
 
     /// <summary>Checks whether a model with this flow learns from its topic. It needs no policy, so pausing the flow turns that off.</summary>
     public static bool LearnsEvents(FlowSnapshot? flow) =>
         flow is { IsPaused: false } && HasStep(flow, LearnEvents);
+
+    // If the cycles of all models started together, they would take every slot for minutes.
+    private static string DailyCronOf(string model)
+    {
+        var minutes = (int)(
+            XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(model)) % (DailyHours * 60)
+        );
+        return FormattableString.Invariant(
+            $"{minutes % 60} {FirstDailyHour + (minutes / 60)} * * *"
+        );
+    }
 }

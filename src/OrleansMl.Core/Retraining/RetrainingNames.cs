@@ -17,6 +17,14 @@ public static class RetrainingNames
     public static string HeldDataset(string model) =>
         Join(model, "held-outcomes", ResourceName.MaxLength);
 
+    /// <summary>Returns the dataset of the young predictions, each version of which replaces the one before.</summary>
+    public static string OpenDataset(string model) =>
+        Join(model, "open-outcomes", ResourceName.MaxLength);
+
+    /// <summary>Returns all three datasets.</summary>
+    public static IReadOnlyList<string> Datasets(string model) =>
+        [HeldDataset(model), OpenDataset(model), Dataset(model)];
+
     // The beginning of a name decides its project, so a long one loses its end.
     private static string Join(string model, string suffix, int maxLength)
     {

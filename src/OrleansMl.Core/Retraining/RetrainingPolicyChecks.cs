@@ -70,7 +70,7 @@ public static class RetrainingPolicyChecks
             ("waitSeconds", policy.WaitSeconds is not null),
             ("defaultOutcome", policy.DefaultOutcome is not null),
             ("minOutcomes", policy.MinOutcomes is not null),
-            ("durable", policy.Durable),
+            ("durable", policy.Durable is true),
             ("interval", policy.Interval is not null),
             ("calibrate", policy.Calibrate),
         ];

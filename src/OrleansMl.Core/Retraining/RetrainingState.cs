@@ -2,6 +2,8 @@ using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Retraining.Delays;
+using OrleansMl.Core.Retraining.Races;
 
 namespace OrleansMl.Core.Retraining;
 
@@ -10,7 +12,7 @@ public sealed record RetrainingState
 {
     private const int RowsPerOutcome = 20;
     private const int FewestOutcomes = 50;
-    private const int MostOutcomes = 5_000;
+    internal const int MostOutcomes = 5_000;
 
     /// <summary>When it was first turned on; null if it never was.</summary>
     public DateTimeOffset? CreatedAt { get; init; }
@@ -22,8 +24,11 @@ public sealed record RetrainingState
     [JsonIgnore]
     public long UnknownOutcomes { get; init; }
 
-    /// <summary>The outcomes that the last cycle left, because they were all of one class.</summary>
-    public long OneClassOutcomes { get; init; }
+    /// <summary>The reports that were taken for retries without proof. The store counts them apart too.</summary>
+    [JsonIgnore]
+    public long AmbiguousOutcomes { get; init; }
+
+    public CollectingState Collecting { get; init; } = new();
 
     /// <summary>The rows of the user's own latest training, with which the dataset begins.</summary>
     public DatasetVersionId? Source { get; init; }
@@ -38,6 +43,12 @@ public sealed record RetrainingState
 
     /// <summary>The rows of the dataset after the last cycle.</summary>
     public long Rows { get; init; }
+
+    /// <summary>The version of <see cref="RetrainingNames.OpenDataset"/> with the young predictions; null if there are none.</summary>
+    public int? OpenVersion { get; init; }
+
+    /// <summary>The last cycle's estimate, or the first table's; null if there is neither.</summary>
+    public OutcomeDelays? Delays { get; init; }
 
     public ScreenMemory Screen { get; init; } = new();
 
@@ -56,7 +67,12 @@ public sealed record RetrainingState
     /// <summary>The active alert on updates that do not help.</summary>
     public AlertSnapshot? StalledAlert { get; init; }
 
-    /// <summary>When a cycle last corrected so many learned labels that the versions before it are no basis for updates.</summary>
+    public RaceState Race { get; init; } = new();
+
+    /// <summary>The size of the corrections since <see cref="CorrectedAt"/>, in ordinary rows.</summary>
+    public double Corrections { get; init; }
+
+    /// <summary>When the corrected labels last became so large that the versions before are no basis for updates.</summary>
     public DateTimeOffset? CorrectedAt { get; init; }
 
     /// <summary>The versions that cycles trained and have not deleted, oldest first.</summary>

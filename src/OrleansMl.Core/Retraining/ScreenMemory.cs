@@ -9,6 +9,9 @@ public sealed record ScreenMemory
     /// <summary>For how many rows in succession something has looked wrong.</summary>
     public long SuspectRows { get; init; }
 
+    /// <summary>The fault of the latest block, if it raised the loss; otherwise null.</summary>
+    public OpenIncident? Incident { get; init; }
+
     /// <summary>The <see cref="HoldReason.Subjects"/> whose change a user has accepted, for as long as it stands out.</summary>
     public IReadOnlyList<string> Accepted { get; init; } = [];
 }

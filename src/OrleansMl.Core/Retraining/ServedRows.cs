@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -83,6 +84,27 @@ public static class ServedRows
         }
 
         return written;
+    }
+
+    /// <summary>Returns the cells of written rows by column, as text.</summary>
+    internal static Dictionary<string, string?[]> ReadColumns(IReadOnlyList<string> rows)
+    {
+        Dictionary<string, string?[]> columns = [];
+        foreach (var (row, json) in rows.Index())
+        {
+            using var document = JsonDocument.Parse(json);
+            foreach (var cell in document.RootElement.EnumerateObject())
+            {
+                ref var cells = ref CollectionsMarshal.GetValueRefOrAddDefault(
+                    columns,
+                    cell.Name,
+                    out _
+                );
+                (cells ??= new string?[rows.Count])[row] = cell.Value.ToString();
+            }
+        }
+
+        return columns;
     }
 
     // These two run for every input of every request, so they create no closure.

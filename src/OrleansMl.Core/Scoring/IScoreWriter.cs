@@ -25,6 +25,7 @@ public interface IScoreWriter
         ResolvedConnection connection,
         ScoringDestination destination,
         DatasetManifest scores,
+        RejectedRows? rejected,
         Func<Task> requireCurrent,
         CancellationToken cancellationToken
     );

@@ -18,5 +18,9 @@ public interface IScoringReport
     );
 
     /// <summary>Writes all scored rows to the job's destination. Only the manifest's schema, shards and images describe them.</summary>
-    Task DeliverAsync(DatasetManifest scores, CancellationToken cancellationToken);
+    Task DeliverAsync(
+        DatasetManifest scores,
+        RejectedRows? rejected,
+        CancellationToken cancellationToken
+    );
 }

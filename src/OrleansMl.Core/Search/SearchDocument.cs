@@ -7,6 +7,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Configuration.Times;
 using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Search;
@@ -52,6 +53,13 @@ public sealed record SearchDocument : IUsesResources
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
+
+    /// <summary>When the labels became known, without a configuration.</summary>
+    [Key(
+        "When the labels became known, and what a missing one means. Applies only when no training configuration is given.",
+        Unset = "none"
+    )]
+    public OutcomesConfig? Outcomes { get; init; }
 
     /// <summary>The group column, without a configuration.</summary>
     [Key(
@@ -208,6 +216,9 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
     internal bool KeepsNumericIds { get; init; }
+
+    /// <summary>See <see cref="DefaultsRevisions"/>.</summary>
+    internal int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
 
     internal WorkerMemory Memory { get; init; } = WorkerMemory.Unlimited;
 

@@ -32,16 +32,18 @@ internal static class SearchFolds
     /// <param name="document">The search.</param>
     /// <param name="cost">The cost of the default models, which a short budget saves folds for; null if the models are others.</param>
     /// <param name="target">The column to predict, whose rare classes and missing values limit the folds; null to ignore it and the group sizes.</param>
+    /// <param name="impliedTime">The column by which the trials' own configuration orders the folds.</param>
     public static CrossValidationConfig For(
         SearchDocument document,
         DatasetManifest dataset,
         TableCost? cost = null,
-        string? target = null
+        string? target = null,
+        string? impliedTime = null
     )
     {
         var targets = StatisticsOf(dataset, target);
         var rows = CountLabeledRows(dataset, target);
-        var time = document.Time ?? dataset.Splits.Time;
+        var time = document.Time ?? dataset.Splits.Time ?? impliedTime;
         var group = document.Group ?? dataset.Splits.Group;
         var isLarge =
             rows

@@ -6,6 +6,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Times;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
@@ -29,6 +30,10 @@ public static class SearchSubject
         )
             throw new InvalidInputException(
                 "search: 'time', 'group', 'except' and 'features' cannot be combined with 'training'. Use the equivalent keys in the training configuration instead: 'cross_validation.time', 'cross_validation.group', 'input_features.except' and 'features'."
+            );
+        if (document is { Training: not null, Outcomes: not null })
+            throw new InvalidInputException(
+                "search: 'outcomes' cannot be combined with 'training'. Move it into the training configuration."
             );
         if (document is { Training: not null, Encoders.Count: > 0 })
             throw new InvalidInputException(
@@ -81,7 +86,11 @@ public static class SearchSubject
         var model = ModelOf(document, dataset);
         var spaces = SpacesOf(document, dataset, model);
         // Report an untrainable configuration before anything is queued.
-        var config = ConfigOf(spaces[0].Space) with { Encoders = document.EncoderFiles };
+        var config = ConfigOf(spaces[0].Space) with
+        {
+            Encoders = document.EncoderFiles,
+            DefaultsRevision = document.DefaultsRevision,
+        };
         var plan = TrainingPlanner.Plan(config, dataset, start: start).Model;
         SearchThreshold.Check(document, plan);
         var known = MetricNames.For(config);
@@ -93,7 +102,7 @@ public static class SearchSubject
         {
             Dataset = dataset.Id,
             Model = model,
-            DefaultsRevision = DefaultsRevisions.Current,
+            DefaultsRevision = document.DefaultsRevision,
             KeepsNumericIds = document.KeepsNumericIds,
             Encoders =
                 document.EncoderFiles.Count == 0
@@ -113,7 +122,13 @@ public static class SearchSubject
             Folds = config.CrossValidation is { } parts ? parts.Tried ?? parts.Folds : 1,
             Rows = DefaultSpaces.CountTrainingRows(dataset),
             Parallel = document.Parallel ?? slots,
-            IsValidatedByTime = (config.CrossValidation?.Time ?? dataset.Splits.Time) is not null,
+            IsValidatedByTime =
+                (
+                    config.CrossValidation?.Time
+                    ?? dataset.Splits.Time
+                    ?? OrderingTimes.FindForFolds(config, dataset)
+                )
+                    is not null,
             HasNumbers = config.Outputs[0].Type is FeatureType.Number or FeatureType.Vector,
             Notes = document.Training is null ? [.. NoteIntegerClasses(plan)] : [],
         };
@@ -148,7 +163,9 @@ public static class SearchSubject
                     .Select(own => own.After(past?.GetValueOrDefault(own.Name) ?? [])),
             ];
 
-        RequireFolds(ConfigOf(space), dataset);
+        var config = ConfigOf(space) with { DefaultsRevision = document.DefaultsRevision };
+        var time = OrderingTimes.FindForFolds(config, dataset);
+        RequireFolds(config, dataset);
         return
         [
             new NamedSpace(
@@ -156,12 +173,12 @@ public static class SearchSubject
                 space
                     .WithEncoders(document.EncoderFiles.Select(file => file.Encoder))
                     .With(
-                        ConfigOf(space).CrossValidation is null
+                        config.CrossValidation is null
                             ? new Dictionary<string, string>
                             {
                                 ["model"] = model,
                                 ["cross_validation"] = SearchFolds.Write(
-                                    SearchFolds.For(document, dataset)
+                                    SearchFolds.For(document, dataset, impliedTime: time)
                                 ),
                             }
                             : new Dictionary<string, string> { ["model"] = model }
@@ -212,6 +229,7 @@ public static class SearchSubject
         {
             Dataset = DatasetReference.Parse($"{dataset.Id}"),
             Encoders = document.EncoderFiles,
+            DefaultsRevision = document.DefaultsRevision,
         };
 
     /// <summary>Plans that configuration on rows that include their features.</summary>

@@ -5,6 +5,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Configuration.Times;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Pretrained;
 
@@ -32,7 +33,11 @@ internal sealed class SharedKeys
         _except =
         [
             .. document.Except.Union(
-                new[] { document.Group ?? dataset.Splits.Group }.OfType<string>()
+                new[]
+                {
+                    document.Group ?? dataset.Splits.Group,
+                    document.Outcomes?.KnownAt,
+                }.OfType<string>()
             ),
         ];
         _inputs =
@@ -105,6 +110,8 @@ internal sealed class SharedKeys
             lines.Add($"features: [{string.Join(", ", _document.Features.Select(Write))}]");
         }
 
+        if (_document.Outcomes is { } outcomes)
+            lines.Add($"outcomes: {Write(outcomes)}");
         lines.Add(
             $"input_features: {WriteInputs(omitsTime ? [.. _except, _time!] : _except, text)}"
         );
@@ -183,6 +190,20 @@ internal sealed class SharedKeys
         if (text is TextFeatures.Both)
             keys.Add("keep_ngrams: true");
         return keys.Count == 0 ? "all" : $"{{ {string.Join(", ", keys)} }}";
+    }
+
+    private static string Write(OutcomesConfig outcomes)
+    {
+        List<string> keys = [];
+        if (outcomes.KnownAt is { } column)
+            keys.Add($"known_at: {SearchFolds.Quote(column)}");
+        if (outcomes.Wait is { } wait)
+            keys.Add($"wait: {DurationText.Format(wait)}");
+        if (outcomes.Default is { } outcome)
+            keys.Add($"default: {SearchFolds.Quote(outcome)}");
+        if (outcomes.KeepImplausible)
+            keys.Add("keep_implausible: true");
+        return $"{{ {string.Join(", ", keys)} }}";
     }
 
     private static string Write(FeatureSelection features)

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Core.Parsing;
 
 namespace OrleansMl.Core.Tensors;
 
@@ -18,9 +19,11 @@ public static class KeptColumns
     public static IReadOnlyList<string> Of(RetrainingPolicy? policy) =>
         policy is { Key: { } key } ? [.. policy.Keep.Prepend(key).Distinct()] : policy?.Keep ?? [];
 
-    /// <summary>Returns whether a value can be a key. PostgreSQL's text cannot contain NUL.</summary>
-    public static bool IsKey(string value) =>
-        value.Length is > 0 and <= MaxKeyLength && !value.Contains('\0', StringComparison.Ordinal);
+    public static bool IsKey(string value) => FindKeyProblem(value) is null;
+
+    /// <summary>Returns why a value cannot be a key, or null if it can.</summary>
+    public static string? FindKeyProblem(string value) =>
+        TextLimit.FindProblem(value, MaxKeyLength);
 
     /// <summary>Returns what callers may send, with a further input for each kept column that no other one takes.</summary>
     public static ModelSignature AddTo(ModelSignature callers, RetrainingPolicy? policy)
@@ -117,10 +120,11 @@ public static class KeptColumns
             throw new InvalidInputException(
                 $"'{tensor.Name}': expected {expected} values, one per row, got {values.Length}."
             );
-        if (isKey && Array.Find(values, value => value is not null && !IsKey(value)) is { } invalid)
-            throw new InvalidInputException(
-                $"'{tensor.Name}': expected a key of at most {MaxKeyLength} characters without NUL (U+0000), got {invalid.Length} characters."
-            );
+        foreach (var value in isKey ? values : [])
+        {
+            if (value is not null && FindKeyProblem(value) is { } problem)
+                throw new InvalidInputException($"'{tensor.Name}' is the key: {problem}");
+        }
         return values;
     }
 }

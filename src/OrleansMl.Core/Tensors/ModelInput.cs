@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Tensors;
@@ -86,7 +87,8 @@ public sealed class ModelInput
             return false;
         if (Size == 0)
             return (element.Length > sizeof(uint) || !Signature.AllowsMissing)
-                && !known.Contains(Spell(element[sizeof(uint)..]));
+                && !known.Contains(Spell(element[sizeof(uint)..]))
+                && !AwaitsPseudonym(element[sizeof(uint)..]);
         if (Size != sizeof(long))
             return false;
         var value = BinaryPrimitives.ReadInt64LittleEndian(element);
@@ -352,4 +354,9 @@ public sealed class ModelInput
         fitting.WriteLittleEndian(target);
         return long.CreateSaturating(fitting) == value;
     }
+
+    // A request's real value is pseudonymized after it was parsed.
+    private bool AwaitsPseudonym(ReadOnlySpan<byte> text) =>
+        Signature.Values.Take(2).Any(Pseudonymizer.IsPseudonym)
+        && !Pseudonymizer.IsPseudonym(Encoding.UTF8.GetString(text));
 }

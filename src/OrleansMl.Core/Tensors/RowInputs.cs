@@ -50,7 +50,7 @@ public sealed class RowInputs : IDisposable
             var isFeature = features.TryGetValue(column.Name, out var place);
             _places[i] = isFeature ? ~place : own.Count;
             if (!isFeature)
-                own.Add(column);
+                own.Add(AsStored(column));
         }
         _ownColumns = own.Count;
         _kept =
@@ -83,6 +83,9 @@ public sealed class RowInputs : IDisposable
     /// <summary>The lineage names of the views and tables that results depend on; null: the model uses no feature view.</summary>
     public IReadOnlyList<string>? FeatureSources => Join?.Sources;
 
+    /// <summary>The most rows to join at once.</summary>
+    public int MaxJoinedRows => Join?.MaxRows ?? int.MaxValue;
+
     /// <summary>Joins a batch with its features.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>; further columns may follow.</param>
     /// <param name="rows">The number of rows.</param>
@@ -92,6 +95,12 @@ public sealed class RowInputs : IDisposable
         CancellationToken cancellationToken
     )
     {
+        if (Source.Protection is { } protection)
+            columns =
+            [
+                .. Columns.Zip(columns, (column, values) => protection.Apply(column, values, rows)),
+            ];
+
         (DatasetColumn, ColumnBatch)[] kept =
         [
             .. _kept.Zip(columns.Skip(Columns.Count - _kept.Length)),
@@ -118,4 +127,10 @@ public sealed class RowInputs : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => Join?.Dispose();
+
+    // A protected column becomes text only after it was read.
+    private DatasetColumn AsStored(DatasetColumn column) =>
+        !Source.IsFile && Source.Protection?.Protects(column.Name) is true
+            ? Source.Schema.First(stored => stored.Name == column.Name)
+            : column;
 }

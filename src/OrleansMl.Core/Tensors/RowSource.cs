@@ -24,17 +24,25 @@ public sealed record RowSource(string Name, IReadOnlyList<DatasetColumn> Schema)
     /// <summary>The <see cref="KeptColumns"/> to pass on with the rows, as far as the table has them.</summary>
     public IReadOnlyList<string> Kept { get; init; } = [];
 
+    /// <summary>The dataset version that holds the rows, if any.</summary>
+    public DatasetManifest? Dataset { get; init; }
+
+    /// <summary>What to do with personal data before the join and the model see it; null: nothing.</summary>
+    public InputProtection? Protection { get; init; }
+
     /// <summary>Returns the rows of a dataset version.</summary>
     public static RowSource Of(DatasetManifest dataset)
     {
         ArgumentNullException.ThrowIfNull(dataset);
-        return new RowSource($"{dataset.Id}", dataset.Schema);
+        return new RowSource($"{dataset.Id}", dataset.Schema) { Dataset = dataset };
     }
 
     /// <summary>Returns the column as it is read for a tensor: in a file, a column that looks numeric is text to a text input.</summary>
     public DatasetColumn ReadFor(Contracts.Models.TensorSignature tensor, DatasetColumn column)
     {
         ArgumentNullException.ThrowIfNull(column);
+        if (column.Shape.Count == 0 && Protection?.Protects(column.Name) is true)
+            return column with { Kind = ColumnKind.Text, TruthWords = [] };
         if (IsFile && column.Kind is ColumnKind.Tensor && tensor.Datatype is TensorDatatypes.Bytes)
             column = column with { Shape = [] };
         if (!IsFile || column.Shape.Count > 0 || column.Kind is ColumnKind.ImageFile)

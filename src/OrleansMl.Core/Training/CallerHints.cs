@@ -8,12 +8,14 @@ namespace OrleansMl.Core.Training;
 public static class CallerHints
 {
     /// <summary>Records the hints of a run.</summary>
+    /// <param name="label">The column of a regression; null for other tasks.</param>
     /// <param name="choseInputs">Whether training chose the inputs among all columns.</param>
     /// <param name="isPrivate">Whether the model must reveal nothing about its rows.</param>
     public static DataRequirement AddTo(
         DataRequirement requirement,
         ModelSignature signature,
         DatasetManifest rows,
+        string? label,
         bool choseInputs,
         bool isPrivate
     )
@@ -44,24 +46,31 @@ public static class CallerHints
                     !isPrivate && numbers.Contains(input.Input)
                         ? input with
                         {
-                            Plausible = RangeOf(input.Column),
+                            Plausible = OfAllSplits(input.Column) is { } own
+                                ? PlausibleRanges.ForModel(own)
+                                : null,
                         }
                         : input
                 ),
             ],
             IgnoredColumns = choseInputs && ignored.Count > 0 ? ignored : null,
+            Labels =
+                !isPrivate
+                && label is not null
+                && OfAllSplits(label) is { Minimum: { } low, Maximum: { } high }
+                && low < high
+                    ? PlausibleRanges.Round(low, high)
+                    : null,
         };
 
         // An update learns the rows of every split.
-        PlausibleRange? RangeOf(string column) =>
+        ColumnStatistics? OfAllSplits(string column) =>
             statistics[column].MaxBy(split => split.Count) is { } largest
-                ? PlausibleRanges.ForModel(
-                    largest with
-                    {
-                        Minimum = statistics[column].Min(split => split.Minimum),
-                        Maximum = statistics[column].Max(split => split.Maximum),
-                    }
-                )
+                ? largest with
+                {
+                    Minimum = statistics[column].Min(split => split.Minimum),
+                    Maximum = statistics[column].Max(split => split.Maximum),
+                }
                 : null;
     }
 

@@ -5,10 +5,23 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Training;
 
-/// <summary>Reads the manifest of rows that were joined with features.</summary>
+/// <summary>Reads the manifest of rows that were derived for training: joined with features, or stripped of young or implausible labels.</summary>
 public static partial class JoinedRows
 {
+    /// <summary>Ends the description of rows that were stripped of young labels.</summary>
+    public const string MatureSuffix = " with its mature labels";
+
+    /// <summary>Ends the description of rows that were stripped only of implausible labels.</summary>
+    public const string PlausibleSuffix = " with its plausible labels";
+
     private const int MaxNamed = 10;
+
+    /// <summary>Returns which labels the rows have kept of their source's; null if they have all.</summary>
+    public static string? KindOfLabels(DatasetManifest rows) =>
+        rows?.Source is not { } source ? null
+        : source.EndsWith(MatureSuffix, StringComparison.Ordinal) ? "mature"
+        : source.EndsWith(PlausibleSuffix, StringComparison.Ordinal) ? "plausible"
+        : null;
 
     /// <summary>Returns the dataset version whose rows were joined; null if the dataset is not a join.</summary>
     public static DatasetVersionId? SourceOf(DatasetManifest rows)
@@ -59,11 +72,12 @@ public static partial class JoinedRows
         };
     }
 
-    /// <summary>Describes how a training's features were joined, and how many rows lack them.</summary>
+    /// <summary>Describes how a training's rows were derived, and how many of them lack features.</summary>
     internal static IReadOnlyList<string> Notes(TrainingConfig config, DatasetManifest rows)
     {
+        // Without features, the rows are derived only if they have other labels than their source.
         if (config.Features.Count == 0)
-            return [];
+            return SourceOf(rows) == rows.Id ? rows.Reading : [];
 
         var features = rows
             .Schema.Where(column => column.Feature is not null)

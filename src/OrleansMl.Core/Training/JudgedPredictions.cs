@@ -16,8 +16,19 @@ public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTenso
     /// <summary>The start of the names of the arrays that the next update continues from.</summary>
     public const string CarriedPrefix = "carried.";
 
+    /// <summary>The most rows. More would not change a decision, and their predictions are stored with the version.</summary>
+    public const int MaxRows = 20_000;
+
     private const string RowsName = "rows";
     private const string OutputPrefix = "outputs.";
+    private const string ModelName = "model";
+    private const string SplitsKey = "holds_out_splits";
+
+    /// <summary>The judged fit as an ONNX file, for rows without a stored prediction; empty if it was not kept.</summary>
+    public ReadOnlyMemory<byte> Model { get; init; }
+
+    /// <summary>Whether the judged fit learned only the dataset's training split. Otherwise it held out no more than <see cref="Rows"/>.</summary>
+    public bool HoldsOutSplits { get; init; }
 
     /// <summary>Reads the arrays and metadata of a file that was written from <see cref="ToArrays"/>.</summary>
     public static JudgedPredictions Of(
@@ -33,7 +44,11 @@ public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTenso
         return new(
             MemoryMarshal.Cast<byte, long>(rows.Data.Span).ToArray(),
             [.. outputs.Select(array => ToTensor(array, metadata[array.Name]))]
-        );
+        )
+        {
+            Model = arrays.FirstOrDefault(array => array.Name == ModelName)?.Data ?? default,
+            HoldsOutSplits = metadata.ContainsKey(SplitsKey),
+        };
     }
 
     /// <summary>Returns the contents of a safetensors file. That format has no strings, so each output is bytes, with its type and shape as metadata.</summary>
@@ -54,9 +69,18 @@ public sealed record JudgedPredictions(long[] Rows, IReadOnlyList<InferenceTenso
             output => OutputPrefix + output.Name,
             output => string.Join(' ', output.Shape.Select(Format).Prepend(output.Datatype))
         );
+        if (HoldsOutSplits)
+            types[SplitsKey] = "true";
+
+        var model = new SafetensorsTensor(ModelName, SafetensorsType.U8, [Model.Length], Model);
         var statistics = carried.Select(array => array with { Name = CarriedPrefix + array.Name });
         return (
-            [new(RowsName, SafetensorsType.I64, [Rows.Length], rows), .. outputs, .. statistics],
+            [
+                new(RowsName, SafetensorsType.I64, [Rows.Length], rows),
+                model,
+                .. outputs,
+                .. statistics,
+            ],
             types
         );
     }

@@ -51,7 +51,7 @@ public sealed class SeenShards
     public bool Contains(RowRun run, byte split)
     {
         if (IsLater(run))
-            return false;
+            return _seen.IncludesOpenRows && split == DatasetSplits.Train;
         if (split == DatasetSplits.Train)
             return true;
 

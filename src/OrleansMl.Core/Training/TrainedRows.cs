@@ -22,7 +22,11 @@ public static class TrainedRows
         if (!plan.Refits)
             return OfTraining(dataset, FitsValidationRows(plan), start);
 
-        return OfRefit(dataset, isUpdate: plan.Continuation?.Since is not null, start);
+        // An update replaces the correction, and with it the open rows of its start version.
+        return OfRefit(dataset, isUpdate: plan.Continuation?.Since is not null, start) with
+        {
+            IncludesOpenRows = plan.LearnsOpenRows,
+        };
     }
 
     /// <summary>Returns the rows of a version that learned its held-out rows after it was scored on them.</summary>
@@ -60,7 +64,12 @@ public static class TrainedRows
                 HeldOutFrom = FirstVersion,
                 HeldOutThrough = dataset.Id.Version,
             };
-        return start is null || SeenShards.Of(start, dataset) is null ? own : Combine(own, start);
+        return start is null || SeenShards.Of(start, dataset) is null
+            ? own
+            : Combine(own, start) with
+            {
+                IncludesOpenRows = start.IncludesOpenRows,
+            };
     }
 
     /// <summary>Returns whether a version has learned test rows, so that its stored test scores describe other rows than a plain training's.</summary>
@@ -106,6 +115,7 @@ public static class TrainedRows
     // Where the validation rows select nothing, the final model is fitted on them too.
     private static bool FitsValidationRows(TrainingPlan plan) =>
         plan.CrossValidation is not null
+        || plan.SecondFit is SecondFit.Validation
         || TaskRegistry.Of(PlanSignature.Of(plan.Model)).FitsValidationRows
         || (
             plan is { Trainer.Optimizer.Kind: OptimizerKind.Newton, Model.Trees: null, Members: [] }

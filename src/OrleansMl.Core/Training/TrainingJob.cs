@@ -3,6 +3,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Distributed;
+using OrleansMl.Core.Training.Increments;
 using OrleansMl.Core.Training.Jobs;
 
 namespace OrleansMl.Core.Training;
@@ -31,6 +32,9 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>The earlier version or the imported graph that training starts from; null to train from scratch.</summary>
     public StartInput? Start { get; init; }
 
+    /// <summary>The rows of <see cref="TrainingConfig.OpenRows"/>; null if it is not set.</summary>
+    public OpenRowsInput? OpenRows { get; init; }
+
     /// <summary>The counts of completed cross-validation folds at which training checkpoints and pauses.</summary>
     public IReadOnlyList<int> Pauses { get; init; } = [];
 
@@ -49,8 +53,8 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>The training time accumulated up to the resumed checkpoint.</summary>
     public double TrainingSecondsBefore { get; init; }
 
-    /// <summary>See <see cref="TrainingConfig.KeepsListedVocabularies"/>.</summary>
-    public bool KeepsListedVocabularies { get; init; }
+    /// <summary>See <see cref="DefaultsRevisions"/>.</summary>
+    public int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
 
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
     public bool KeepsNumericIds { get; init; }
@@ -60,7 +64,7 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     public TrainingConfig ParseConfig(Func<string, Stream>? open = null) =>
         TrainingConfigParser.Parse(Config) with
         {
-            KeepsListedVocabularies = KeepsListedVocabularies,
+            DefaultsRevision = DefaultsRevision,
             KeepsNumericIds = KeepsNumericIds,
             NoisyRows = NoisyRows,
             Encoders = [.. Encoders.Select(file => file with { Open = open })],
@@ -68,6 +72,9 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
 
     /// <summary>Whether to run the diagnostics, if the plan allows them. They never change the model.</summary>
     public bool Diagnoses { get; init; } = true;
+
+    /// <summary>Whether to leave out the leakage checks, because nobody reads the model's warnings.</summary>
+    public bool SkipsLeakageScan { get; init; }
 
     /// <summary>Whether to fit a handful of rows first.</summary>
     public bool ChecksSanity { get; init; }

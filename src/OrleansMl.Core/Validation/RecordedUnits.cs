@@ -1,16 +1,11 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Core.Validation;
 
-/// <summary>Compares the units that imports removed from numbers, since values are never converted.</summary>
+/// <summary>Compares the units that imports removed from numbers. Stored values are never converted.</summary>
 public static class RecordedUnits
 {
-    private const int MaxWarnings = 10;
-
-    /// <summary>Checks whether two spellings are one unit, such as day and days.</summary>
-    public static bool AreSame(ReadOnlySpan<char> one, ReadOnlySpan<char> other) =>
-        one.SequenceEqual(other) || IsPlural(one, other) || IsPlural(other, one);
-
     /// <summary>Describes a difference, without a final period.</summary>
     /// <param name="unit">Its unit in the new rows; empty for plain numbers.</param>
     /// <param name="expected">Its unit in the data that the new rows must match.</param>
@@ -19,31 +14,42 @@ public static class RecordedUnits
     {
         var found = unit is "" ? "no unit" : $"the unit '{unit}'";
         var known = expected is "" ? "no recorded unit" : $"the unit '{expected}'";
-        return $"column '{column}' has {found} in the new rows, but {known} in {referenceName}. Units are ignored, not converted, so check that the values are on the same scale";
+        return $"column '{column}' has {found} in the new rows, but {known} in {referenceName}";
     }
 
-    /// <summary>Describes up to ten differences between a scored dataset's units and those of a model's training data.</summary>
-    /// <param name="scored">The dataset to score.</param>
-    /// <param name="training">The training data's columns.</param>
+    /// <summary>Checks that a scored dataset has the units of a model's training data.</summary>
     /// <param name="used">The names of the columns that the model uses.</param>
-    public static IReadOnlyList<string> CompareWithTraining(
+    /// <exception cref="InvalidInputException">A column has another unit, or its plain numbers may be on another scale.</exception>
+    public static void RequireSame(
         DatasetManifest scored,
-        IReadOnlyList<DatasetColumn> training,
-        IEnumerable<string> used
+        DatasetManifest training,
+        IReadOnlyList<string> used
     )
     {
-        ArgumentNullException.ThrowIfNull(scored);
-        var names = used.ToHashSet();
+        if (scored.Id == training.Id)
+            return;
+
         // Only text files have a form. Other formats cannot carry a unit.
-        return
-        [
-            .. FindDifferences(scored.Schema, scored.Shards, training, scored.Form is not null)
-                .Where(found => names.Contains(found.Column))
-                .Take(MaxWarnings)
-                .Select(found =>
-                    Describe(found.Column, found.Unit, found.Expected, "the training data")
-                ),
-        ];
+        foreach (
+            var (column, unit, expected) in FindDifferences(
+                scored.Schema,
+                scored.Shards,
+                training.Schema,
+                scored.Form is not null
+            )
+        )
+        {
+            if (
+                used.Contains(column)
+                && (
+                    unit is not ""
+                    || UnitConversion.MayBeUnscaled(expected, FindLargest(scored, column))
+                )
+            )
+                throw new InvalidInputException(
+                    $"{scored.Id} does not fit the model: {Describe(column, unit, expected, $"the training data ({training.Id})")}. Write the values in {expected}, with the unit, and import them again."
+                );
+        }
     }
 
     /// <summary>Adds an anomaly for each unit that differs from the earlier rows'. Another unit blocks; plain numbers only warn.</summary>
@@ -89,11 +95,18 @@ public static class RecordedUnits
                 .Select(shard => shard.Units?.GetValueOrDefault(known.Name) ?? usual)
                 .OfType<string>()
                 .Distinct();
-            foreach (var unit in units.Where(each => !AreSame(each, expected)))
+            foreach (var unit in units.Where(each => !UnitConversion.AreSame(each, expected)))
                 yield return (known.Name, unit, expected);
         }
     }
 
-    private static bool IsPlural(ReadOnlySpan<char> many, ReadOnlySpan<char> one) =>
-        one.Length > 1 && many.Length == one.Length + 1 && many[^1] == 's' && many.StartsWith(one);
+    private static double FindLargest(DatasetManifest dataset, string name) =>
+        dataset
+            .Statistics.SelectMany(split => split.Columns)
+            .Where(column => column.Column == name)
+            .Select(column =>
+                Math.Max(Math.Abs(column.Minimum ?? 0), Math.Abs(column.Maximum ?? 0))
+            )
+            .DefaultIfEmpty()
+            .Max();
 }

@@ -79,14 +79,12 @@ internal sealed class BucketConnector(IBuckets buckets, IOptions<DataOptions> op
         if (
             listing.Count == 0
             && key != root
-            && await bucket.ListAsync(key, cancellationToken).FirstOrDefaultAsync(cancellationToken)
-                is { } first
-            && first.Key == key
+            && await bucket.FindAsync(key, cancellationToken) is { } single
         )
         {
             root = ObjectLedger.FolderOf(key);
             folder = Open(root);
-            listing = [first with { Key = key[root.Length..] }];
+            listing = [single with { Key = key[root.Length..] }];
         }
         await content.DownloadAsync(folder, listing, cancellationToken);
 

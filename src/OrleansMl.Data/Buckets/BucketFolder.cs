@@ -31,6 +31,7 @@ internal sealed class BucketFolder(
             .Where(listed => listed.Key is [.., not '/'])
             .Take(limits.MaxBucketObjects + 1)
             .Select(listed => listed with { Key = listed.Key[root.Length..] })
+            .OrderBy(listed => listed.Key, StringComparer.Ordinal)
             .ToListAsync(cancellationToken);
         return listing.Count <= limits.MaxBucketObjects
             ? listing

@@ -17,6 +17,7 @@ internal sealed class BucketScoreWriter(IBuckets buckets, IDatasetExporter expor
         ResolvedConnection connection,
         ScoringDestination destination,
         DatasetManifest scores,
+        RejectedRows? rejected,
         Func<Task> requireCurrent,
         CancellationToken cancellationToken
     )

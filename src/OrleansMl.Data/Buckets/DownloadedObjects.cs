@@ -37,9 +37,15 @@ internal sealed class DownloadedObjects(
 
     public long? TableVersion => ledger.Table?.Version;
 
+    // A blocked version may have skipped a column that the dataset has.
+    private IEnumerable<string> StoredColumns =>
+        request.Parent?.Schema.Select(column => column.Name) ?? [];
+
     public void AddNote(string note) => _notes.Add(note);
 
     public void JoinSources(IReadOnlyDictionary<string, string> names) => ledger.Rename(names);
+
+    public void SkipColumns(IEnumerable<string> names) => ledger.SkippedColumns.UnionWith(names);
 
     public SourcePosition? GetPosition() => ledger.ToPosition();
 
@@ -123,6 +129,7 @@ internal sealed class DownloadedObjects(
                 file with
                 {
                     IsObjectKey = true,
+                    SkippedColumns = [.. ledger.SkippedColumns.Except(StoredColumns)],
                     Source = ledger.SourceOf(file.Name),
                 }
             )

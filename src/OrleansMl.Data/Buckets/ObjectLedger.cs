@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text.Json;
+using OrleansMl.Contracts;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets.Lakes;
@@ -39,7 +40,8 @@ internal sealed class ObjectLedger
         using var json = JsonDocument.Parse(content);
         if (json.RootElement.ValueKind is JsonValueKind.Array)
         {
-            (_imported, _unrecordedVersions, Table) = json.Deserialize<Stored[]>()![0];
+            (_imported, _unrecordedVersions, Table, var skipped) = json.Deserialize<Stored[]>()![0];
+            SkippedColumns.UnionWith(skipped ?? []);
             RecordsSources = true;
         }
         else
@@ -56,6 +58,9 @@ internal sealed class ObjectLedger
     public IReadOnlyCollection<string> Keys => _imported.Keys;
 
     public DeltaPosition? Table { get; set; }
+
+    /// <summary>The columns that imported objects have, but their rows lack.</summary>
+    public HashSet<string> SkippedColumns { get; } = [];
 
     /// <summary>Set by <see cref="Follow"/> if sources are recorded.</summary>
     public SourceChanges? Changes { get; private set; }
@@ -144,19 +149,34 @@ internal sealed class ObjectLedger
                 }
         );
 
-    /// <summary>Returns warnings about imported objects that have since been changed or deleted.</summary>
-    public IEnumerable<string> FindDifferences(IReadOnlyList<BucketObject> listing)
+    /// <summary>Checks objects whose rows cannot be removed separately. Returns a warning if some were deleted.</summary>
+    /// <exception cref="InvalidInputException">An object was changed or moved, so its rows are outdated.</exception>
+    public IEnumerable<string> RequireUnchanged(IReadOnlyList<BucketObject> listing)
     {
+        var deleted = Keys.Except(listing.Select(listed => listed.Key)).ToList();
+        var tags = deleted.Select(key => _imported[key].ETag).ToHashSet();
+        var names = deleted.Select(Path.GetFileName).ToHashSet();
+
+        // Azure gives a moved object another ETag.
         var changed = listing
-            .Where(listed => !IsNew(listed) && !IsKnown(listed))
+            .Where(listed =>
+                IsNew(listed)
+                    ? tags.Contains(listed.ETag) || names.Contains(Path.GetFileName(listed.Key))
+                    : !IsKnown(listed)
+            )
             .Select(listed => listed.Key)
             .ToList();
         if (changed.Count > 0)
-            yield return $"warning: {Plurals.Count(changed.Count, "object")} changed after being imported: {ImageNames.List(changed)}. The dataset keeps the old rows until you sync with --full";
+            throw new InvalidInputException(
+                $"{Plurals.Count(changed.Count, "object was", "objects were")} changed or moved after being imported: {ImageNames.List(changed)}. Run a full sync (--full), which replaces the outdated rows."
+            );
 
-        var deleted = Keys.Except(listing.Select(listed => listed.Key)).ToList();
-        if (deleted.Count > 0)
-            yield return $"warning: {Plurals.Count(deleted.Count, "object was", "objects were")} deleted after being imported: {ImageNames.List(deleted)}. The dataset keeps those rows until you sync with --full, and has them twice if they were moved to new objects";
+        return deleted.Count == 0
+            ? []
+            :
+            [
+                $"warning: {Plurals.Count(deleted.Count, "object was", "objects were")} deleted after being imported: {ImageNames.List(deleted)}. The dataset keeps those rows until you sync with --full",
+            ];
     }
 
     public SourcePosition ToPosition()
@@ -168,7 +188,7 @@ internal sealed class ObjectLedger
             if (RecordsSources)
                 JsonSerializer.Serialize<Stored[]>(
                     json,
-                    [new(_imported, _unrecordedVersions!, Table)]
+                    [new(_imported, _unrecordedVersions!, Table, SkippedColumns)]
                 );
             else
                 JsonSerializer.Serialize(
@@ -203,6 +223,7 @@ internal sealed class ObjectLedger
     private sealed record Stored(
         Dictionary<string, Entry> Objects,
         IReadOnlyCollection<int> UnrecordedVersions,
-        DeltaPosition? Table
+        DeltaPosition? Table,
+        IReadOnlyCollection<string>? SkippedColumns
     );
 }

@@ -35,7 +35,7 @@ internal sealed class ObjectSelection
         // A row of an image folder or of IDX files does not come from one object.
         var hasRowsByObject = images.Count == 0 && !tables.Exists(table => IsIdx(table, request));
         if (!hasRowsByObject)
-            Notes.AddRange(ledger.FindDifferences(listing));
+            Notes.AddRange(ledger.RequireUnchanged(listing));
         if (skipped.Count > 0)
             Notes.Add(
                 $"skipped {Plurals.Count(skipped.Count, "object that is", "objects that are")} hidden, empty or of another format: {ImageNames.List(skipped)}"

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
+using OrleansMl.Core.Datasets.Splitting.Repeats;
 using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Parts;
@@ -73,6 +74,15 @@ internal sealed class DatasetImporter(
             };
         if (SplitColumns.DescribeChange(request.Splits, request.AppendTo) is { } warning)
             result = result with { Reading = [.. result.Reading, warning] };
+
+        // The count would reveal something about a private dataset's rows.
+        if (
+            request is { AppendTo: { Rows: > 0 } parent, Repeats: not RepeatHandling.Spread }
+            && result.Shards.Count > 0
+            && await ResentRows.DescribeAsync(result, parent, artifacts, cancellationToken)
+                is { } copies
+        )
+            result = result with { Reading = [.. result.Reading, copies] };
         if (result.Shards.Count > 0 && counts is not null)
         {
             using var spreader = new RepeatSpreader(

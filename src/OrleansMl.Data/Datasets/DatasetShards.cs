@@ -18,6 +18,12 @@ internal sealed class DatasetShards(IArtifactStore store, IOptions<DataOptions> 
         bool withLines = false
     ) => ShardReader.Read(path, columns, skip, take, withLines);
 
+    public long Write(
+        string path,
+        IReadOnlyList<DatasetColumn> schema,
+        IEnumerable<DatasetBatch> batches
+    ) => Write(path, schema, batches, null);
+
     public Task<DatasetShard> StoreAsync(
         IReadOnlyList<DatasetColumn> schema,
         IEnumerable<DatasetBatch> batches,
@@ -39,6 +45,29 @@ internal sealed class DatasetShards(IArtifactStore store, IOptions<DataOptions> 
         );
     }
 
+    private static long Write(
+        string path,
+        IReadOnlyList<DatasetColumn> schema,
+        IEnumerable<DatasetBatch> batches,
+        DatasetStatistics? statistics
+    )
+    {
+        using var remaining = batches.GetEnumerator();
+        var hasBatch = remaining.MoveNext();
+        var withLines = batches is IReadOnlyCollection<DatasetBatch> all
+            ? all.All(batch => batch.Lines is not null)
+            : hasBatch && remaining.Current.Lines is not null;
+
+        using var writer = new ShardWriter(path, schema, withLines);
+        for (; hasBatch; hasBatch = remaining.MoveNext())
+        {
+            statistics?.Add(remaining.Current);
+            writer.Write(remaining.Current);
+        }
+        writer.Close();
+        return writer.Rows;
+    }
+
     private async Task<DatasetShard> StoreAsync(
         IReadOnlyList<DatasetColumn> schema,
         IEnumerable<DatasetBatch> batches,
@@ -51,23 +80,7 @@ internal sealed class DatasetShards(IArtifactStore store, IOptions<DataOptions> 
         );
         var path = Path.Combine(directory.Path, "0.parquet");
         var rows = await Task.Factory.StartNew(
-            () =>
-            {
-                using var remaining = batches.GetEnumerator();
-                var hasBatch = remaining.MoveNext();
-                var withLines = batches is IReadOnlyCollection<DatasetBatch> all
-                    ? all.All(batch => batch.Lines is not null)
-                    : hasBatch && remaining.Current.Lines is not null;
-
-                using var writer = new ShardWriter(path, schema, withLines);
-                for (; hasBatch; hasBatch = remaining.MoveNext())
-                {
-                    statistics?.Add(remaining.Current);
-                    writer.Write(remaining.Current);
-                }
-                writer.Close();
-                return writer.Rows;
-            },
+            () => Write(path, schema, batches, statistics),
             cancellationToken,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default

@@ -35,10 +35,9 @@ internal sealed class FileImporter(IShardSink sink)
                     Reading = [.. source.Reading, .. imageNotes],
                 };
 
-            var units = source.Units;
             return new DatasetImportResult(
                 schema,
-                shards.ConvertAll(shard => shard with { Units = units }),
+                shards,
                 run.Hashes?.Policy ?? request.Splits,
                 statistics,
                 string.Join(", ", request.Files.Select(f => f.Name))
@@ -46,6 +45,7 @@ internal sealed class FileImporter(IShardSink sink)
             {
                 Reading = [.. source.Reading, .. imageNotes],
                 ImagePacks = DatasetSchemas.HasImageFiles(schema) ? packs : null,
+                SkippedColumns = source.SkippedColumns,
                 Form = source.Form,
                 Layout = source.Layout,
                 PersonalData =

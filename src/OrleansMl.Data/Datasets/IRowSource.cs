@@ -19,14 +19,14 @@ internal interface IRowSource : IDisposable
     /// <summary>One-sentence notes for the user on how the files were interpreted. Complete once all rows are read.</summary>
     IReadOnlyList<string> Reading => [];
 
+    /// <inheritdoc cref="Core.Datasets.DatasetImportResult.SkippedColumns"/>
+    IReadOnlyCollection<string> SkippedColumns => [];
+
     /// <summary>The detected format as options, so that appended files are read the same way; null if the format needs no detection.</summary>
     TableOptions? Form => null;
 
     /// <summary>The encoding and separator of a text file; null for other formats.</summary>
     TableOptions? Layout => null;
-
-    /// <summary>The value of <see cref="DatasetShard.Units"/> for these rows.</summary>
-    IReadOnlyDictionary<string, string>? Units => null;
 
     /// <summary>The decisions that affect values but that the schema does not show; null if the files cannot be read in parts.</summary>
     string? Decisions => null;

@@ -50,6 +50,8 @@ internal sealed class ProtectedSource : IRowSource
 
     public bool ProvidesTestSplit => _source.ProvidesTestSplit;
 
+    public IReadOnlyCollection<string> SkippedColumns => _source.SkippedColumns;
+
     public long BytesTotal => _source.BytesTotal;
 
     public long BytesRead => _source.BytesRead;
@@ -57,8 +59,6 @@ internal sealed class ProtectedSource : IRowSource
     public TableOptions? Form => _source.Form;
 
     public TableOptions? Layout => _source.Layout;
-
-    public IReadOnlyDictionary<string, string>? Units => _source.Units;
 
     public string? Decisions => _source.Decisions;
 

@@ -69,6 +69,8 @@ internal sealed class UnpivotedSource : IRowSource
 
     public bool ProvidesTestSplit => _table.ProvidesTestSplit;
 
+    public IReadOnlyCollection<string> SkippedColumns => _table.SkippedColumns;
+
     public long BytesTotal => _table.BytesTotal;
 
     public long BytesRead => _table.BytesRead;

@@ -7,7 +7,7 @@ using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Erasure;
 
-/// <summary>Tries both decimal marks and both date orders, because an erasure does not know the file that a value came from.</summary>
+/// <summary>Tries both decimal marks, both date orders and both centuries, because an erasure does not know the file that a value came from.</summary>
 internal sealed class CellParser : ICellParser
 {
     private static readonly DatasetColumn Numbers = new() { Name = "", Kind = ColumnKind.Number };
@@ -17,7 +17,8 @@ internal sealed class CellParser : ICellParser
         List<TypedValue> values = [];
         if (DateText.TryRead(cell, out var date))
             values.AddRange(
-                new[] { date.DayFirst, date.MonthFirst }
+                new[] { date, date.Until(1999) }
+                    .SelectMany(each => new[] { each.DayFirst, each.MonthFirst })
                     .OfType<long>()
                     .Select(day => new TypedValue(ColumnKind.Date, DatasetDates.Format(day)))
             );

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Data.Datasets.Parquet;
 using ParquetSharp;
 
 namespace OrleansMl.Data.Erasure;
@@ -59,7 +60,7 @@ internal sealed class ParquetCellSearch : IParquetCells
         var values = new T[BatchSize];
         var definitions = new short[BatchSize];
         var repetitions = new short[BatchSize];
-        while (reader.HasNext)
+        while (reader.SkipEmptyPages())
         {
             reader.ReadBatch(BatchSize, definitions, repetitions, values, out var count);
             for (var i = 0; i < count; i++)

@@ -1,16 +1,18 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
-/// <summary>Loads each output's sample weights and exposures.</summary>
+/// <summary>Loads each output's sample weights and exposures. The weights of outcomes multiply the sample weights.</summary>
 internal sealed class RowScaleLoader
 {
     private readonly DatasetVersionId _dataset;
     private readonly Source?[] _weights;
     private readonly Source?[] _exposures;
+    private readonly int? _outcomeWeights;
 
     /// <summary>Appends the columns that it needs to <paramref name="columns"/>, the list of columns that each batch will have.</summary>
     public RowScaleLoader(ModelPlan plan, DatasetManifest dataset, List<string> columns)
@@ -35,6 +37,9 @@ internal sealed class RowScaleLoader
             ),
         ];
 
+        if (OutcomeSource.HasWeights(dataset))
+            _outcomeWeights = PositionOf(OutcomeSource.WeightColumn);
+
         int PositionOf(string name)
         {
             if (!columns.Contains(name))
@@ -51,7 +56,7 @@ internal sealed class RowScaleLoader
     }
 
     /// <summary>The floats per row.</summary>
-    public int Width => _weights.Concat(_exposures).Count(source => source is not null);
+    public int Width => _weights.Count(IsWeighted) + _exposures.Count(source => source is not null);
 
     public SplitTable Allocate(SplitTable table, SpillDirectory? spill) =>
         table with
@@ -62,7 +67,7 @@ internal sealed class RowScaleLoader
                     (target, i) =>
                         target with
                         {
-                            Weights = _weights[i] is null ? null : new(table.Rows, 1, spill),
+                            Weights = IsWeighted(_weights[i]) ? new(table.Rows, 1, spill) : null,
                             Exposures = _exposures[i] is null ? null : new(table.Rows, 1, spill),
                         }
                 ),
@@ -72,14 +77,25 @@ internal sealed class RowScaleLoader
     /// <exception cref="InvalidInputException">A value is missing or out of range.</exception>
     public void Write(DatasetBatch batch, int row, SplitTable table, int index, long place)
     {
+        var factor = _outcomeWeights is { } position
+            ? OutcomeWeightOf(batch.Columns[position], row)
+            : 1;
         for (var i = 0; i < _weights.Length; i++)
         {
-            if (_weights[i] is { } weight)
-                table.Targets[i].Weights![index][0] = Read(weight, batch, row, place);
+            if (IsWeighted(_weights[i]))
+                table.Targets[i].Weights![index][0] =
+                    (float)factor
+                    * (_weights[i] is { } weight ? Read(weight, batch, row, place) : 1);
             if (_exposures[i] is { } exposure)
                 table.Targets[i].Exposures![index][0] = Read(exposure, batch, row, place);
         }
     }
+
+    /// <summary>Reads a cell of <see cref="OutcomeSource.WeightColumn"/>.</summary>
+    public static double OutcomeWeightOf(ColumnBatch column, int row) =>
+        TableColumnWriter.IsMissing(column, row) ? 1 : TableColumnWriter.RawNumber(column, row);
+
+    private bool IsWeighted(Source? weights) => weights is not null || _outcomeWeights is not null;
 
     private float Read(Source source, DatasetBatch batch, int row, long place)
     {

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Distributed;
@@ -108,6 +109,9 @@ internal sealed class TableLoader(
         var runs = new RunIndex(dataset.Shards);
         var position = 0L;
         var sampled = 0;
+        var tested = 0;
+        var testStep = 1 + (rows[2] / JudgedPredictions.MaxRows);
+        List<(int, long)> testPositions = [];
         var progress = StartProgress?.Invoke();
         for (var i = 0; i < shards.Count; i++)
         {
@@ -129,8 +133,11 @@ internal sealed class TableLoader(
                     if (decodes || row % RowsPerReport == 0)
                         progress?.Report(position + row);
                     filler.Version = runs.At(position + row).SinceVersion;
-                    if (filler.Add(batch, row) == rawSplit && !raw.Full)
+                    var split = filler.Add(batch, row);
+                    if (split == rawSplit && !raw.Full)
                         raw.Add(batch.Columns, row);
+                    if (split == DatasetSplits.Test && tested++ % testStep == 0)
+                        testPositions.Add((tested - 1, position + row));
                 }
                 position += batch.Rows;
             }
@@ -158,6 +165,7 @@ internal sealed class TableLoader(
         )
         {
             Earlier = filled[3],
+            TestPositions = testPositions,
             Notes = [.. filler.Examples.Notes],
             ClassesOfAllSlots = filler.ClassesOfAllSlots(includesEarlier: continuation?.Replay > 0),
             Order = replayed ? Rehearsal.Order(filled[0], filled[3], choice!.Classes, plan) : null,

@@ -118,6 +118,7 @@ internal sealed class TablePlacement(
             Validation = Sample(tables.Validation),
             AllValidation = tables.Validation,
             Test = Sample(tables.Test),
+            AllTest = tables.Test,
         };
         Spill.Release();
         return sampled;

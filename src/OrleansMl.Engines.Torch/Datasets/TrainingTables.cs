@@ -31,6 +31,12 @@ internal sealed record TrainingTables(
     /// <summary>All validation rows if <see cref="Validation"/> may be a sample; otherwise null.</summary>
     public SplitTable? AllValidation { get; init; }
 
+    /// <summary>All test rows if <see cref="Test"/> may be a sample; otherwise null.</summary>
+    public SplitTable? AllTest { get; init; }
+
+    /// <summary>Evenly spaced test rows: the index of each among all test rows, and its position in the dataset.</summary>
+    public IReadOnlyList<(int Index, long Position)> TestPositions { get; init; } = [];
+
     /// <summary>What loading did to the rows.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 

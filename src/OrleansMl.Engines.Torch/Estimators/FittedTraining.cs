@@ -40,6 +40,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private TrainingPlan _plan;
     private TreesState _trees = new();
     private TreeTrainer? _growing;
+    private ServedTrees? _served;
     private int _foldsDone;
     private int _done;
     private long _lastCheckpoint;
@@ -80,6 +81,13 @@ internal sealed class FittedTraining : ITrainingAttempt
 
         // As for a network, the training time does not include loading the rows.
         _clock = new TrainingClock(time, job.TrainingSecondsBefore);
+        if (plan.TreeShapes.Count > 0)
+        {
+            // Every attempt makes the same choice, so no checkpoint holds it.
+            _plan = TreeSizing.Choose(plan, rows, _learner);
+            _members = [new MemberPlan(1, _plan)];
+            _warnings.Add(TreeSizing.Describe(_plan));
+        }
         if (plan.CrossValidation is { } config)
         {
             _folds = cache.GetOrAdd(
@@ -169,7 +177,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
         // Most trials of a search are discarded, so they get no confidence intervals.
         if (_models.Count == 0)
-            return [_held!.ToEvaluation(_foldsDone, withIntervals: false)];
+            return [_held!.ToEvaluation(_foldsDone, withIntervals: !_job.IsTrial)];
         var evaluations = new List<Evaluation>();
         foreach (var split in _tables[0].Filled.Select(table => table.Split))
         {
@@ -200,10 +208,12 @@ internal sealed class FittedTraining : ITrainingAttempt
             return;
         }
 
+        _served?.WriteJudged(files, Model);
+        List<IFittedModel> served = _served is null ? _models : [_served.Model];
         var rows = (int)_tables[0].RawInputs[0].Shape[0];
         files.Write(
             [
-                .. _models.Select(
+                .. served.Select(
                     (model, i) =>
                         model.Trained with
                         {
@@ -213,7 +223,7 @@ internal sealed class FittedTraining : ITrainingAttempt
                 ),
             ],
             _tables[0].RawInputs,
-            Predict(_models, tables => tables.RawSplit, 0, rows)
+            Predict(served, tables => tables.RawSplit, 0, rows)
         );
     }
 
@@ -222,6 +232,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     {
         foreach (var model in _models)
             model.Dispose();
+        _served?.Dispose();
     }
 
     /// <summary>Scores the remaining folds, and may fit the final models on the same rows.</summary>
@@ -342,6 +353,11 @@ internal sealed class FittedTraining : ITrainingAttempt
         if (model is null)
             return false;
         _models.Add(model);
+        if (_plan.SecondFit is not SecondFit.None)
+        {
+            _served = new ServedTrees(_plan, tables, model, _learner);
+            _warnings.Add(_served.Note);
+        }
         return true;
     }
 
@@ -370,6 +386,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private Evaluation Score(string split)
     {
         var table = TableOf(_tables[0]);
+        List<IFittedModel> scored = _served is null ? _models : [_served.ScoredOn(split)];
         if (table == _tables[0].Judge && (table.Parts.Count > 1 || _start is not null))
             return PerVersionEvaluation.Of(
                 table,
@@ -379,12 +396,12 @@ internal sealed class FittedTraining : ITrainingAttempt
                     ? null
                     : _plan.Continuation,
                 _job.Dataset,
-                since => Parts(_models, since),
+                since => Parts(scored, since),
                 since => Parts([_start!], since),
                 _warnings
             );
         var metrics = new ModelMetrics(_plan.Model.Heads, Baselines);
-        Add(_models, new RowPart(0, 0, table.Rows), [metrics]);
+        Add(scored, new RowPart(0, 0, table.Rows), [metrics]);
         return metrics.ToEvaluation(table);
 
         SplitTable TableOf(TrainingTables tables) =>

@@ -64,6 +64,21 @@ internal sealed class FoldPlan
             );
 
         var order = Shuffled(table.Rows, seed);
+        if (config.IsTimeOptional && Assign(config, table, order, duplicates: null) is null)
+            return Of(
+                config with
+                {
+                    Time = null,
+                    IsTimeOptional = false,
+                },
+                table with
+                {
+                    Times = null,
+                },
+                model,
+                seed
+            );
+
         var copies = RowCopies.Find(table, model);
         // A later row with the same inputs but its own outcome is a new observation.
         var duplicates = config.Time is null ? copies?.Relatives : copies?.Originals;

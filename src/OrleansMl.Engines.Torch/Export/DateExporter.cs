@@ -1,6 +1,7 @@
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Times;
 using static OrleansMl.Core.Graphs.GraphWriter;
 
 namespace OrleansMl.Engines.Torch.Export;
@@ -28,33 +29,38 @@ internal sealed class DateExporter(GraphWriter graph)
     {
         var missing = graph.Node("Equal", [x, graph.Integers(long.MinValue)]);
         var moment = graph.Node("Where", [missing, graph.Integers(date.Shift), x]);
-        var scaled = graph.Node(
-            "Div",
-            [
-                graph.Node("Cast", [Apply("Sub", moment, date.Shift)], [ToDouble]),
-                graph.Double(date.Scale),
-            ]
-        );
-        var days = Floor(moment, DateTransform.Day);
+        var days = new Lazy<string>(() => Floor(moment, DateTransform.Day));
         List<string> parts =
         [
-            graph.Node("Cast", [scaled], [ToFloat]),
-            OneHot(Month(days), DateTransform.Months, missing),
-            OneHot(
-                Apply("Mod", Apply("Add", days, FirstWeekday), DateTransform.Weekdays),
-                DateTransform.Weekdays,
-                missing
+            graph.Node(
+                "Cast",
+                [date.Cycles is null ? Scale() : Apply("Mul", moment, 0)],
+                [ToFloat]
+            ),
+            Cycle(DateCycle.Month, DateTransform.Months, () => Month(days.Value)),
+            Cycle(DateCycle.Weekday, DateTransform.Weekdays, () =>
+                Apply("Mod", Apply("Add", days.Value, FirstWeekday), DateTransform.Weekdays)
             ),
         ];
         if (date.HasTimes)
             parts.Add(
-                OneHot(
-                    Apply("Div", Apply("Mod", moment, DateTransform.Day), DateTransform.Hour),
-                    DateTransform.Hours,
-                    missing
+                Cycle(DateCycle.Hour, DateTransform.Hours, () =>
+                    Apply("Div", Apply("Mod", moment, DateTransform.Day), DateTransform.Hour)
                 )
             );
         return graph.Node("Concat", parts, [Integer("axis", 1)]);
+
+        string Scale() =>
+            graph.Node(
+                "Div",
+                [
+                    graph.Node("Cast", [Apply("Sub", moment, date.Shift)], [ToDouble]),
+                    graph.Double(date.Scale),
+                ]
+            );
+
+        string Cycle(DateCycle cycle, int count, Func<string> place) =>
+            OneHot(date.Reads(cycle) ? place() : graph.Integers(OutOfRangeIndex), count, missing);
     }
 
     /// <summary>The month from March, 0 to 11.</summary>

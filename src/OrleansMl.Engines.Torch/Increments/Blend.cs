@@ -16,9 +16,9 @@ internal sealed record Blend(Votes Correction, Votes Confidence, double LearnedR
     private const string Kind = "blend.";
 
     private static readonly Ballot ConfidenceBallot = new(
-        [0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1, 1.1],
+        [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1, 1.1],
         Prior: 1,
-        PriorWeight: 1,
+        PriorWeight: 0.3,
         Memory: 0.7
     );
 

@@ -17,6 +17,9 @@ internal sealed class CarriedArrays
     /// <summary>The prefix of the correction for all rows alike.</summary>
     public const string LongRun = "long_run.";
 
+    /// <summary>The name of the time of the newest open row.</summary>
+    public const string OpenUntil = "open.until";
+
     private readonly SafetensorsFile _weights;
     private readonly SafetensorsFile? _carried;
 
@@ -51,7 +54,11 @@ internal sealed class CarriedArrays
 
     /// <summary>Returns the statistics of an input or output, or null.</summary>
     public double[]? FindStatistics(string kind, ModelStart start, string name) =>
-        Find(kind, start.StoredName(name)) is { } array
-            ? MemoryMarshal.Cast<byte, double>(array.Data.Span).ToArray()
-            : null;
+        ValuesOf(Find(kind, start.StoredName(name)));
+
+    /// <summary>Returns the time of the newest open row that the version has learned; null if it has learned none.</summary>
+    public double? FindOpenUntil() => ValuesOf(Find(OpenUntil, ""))?[0];
+
+    private static double[]? ValuesOf(SafetensorsTensor? array) =>
+        array is null ? null : MemoryMarshal.Cast<byte, double>(array.Data.Span).ToArray();
 }

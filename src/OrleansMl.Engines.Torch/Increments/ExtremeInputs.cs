@@ -27,11 +27,12 @@ internal sealed record ExtremeInputs(RefitRows Rows, IReadOnlyList<string> Notes
     {
         RowRoles[] roles = [.. rows.Roles];
         int[] all = [.. Enumerable.Range(0, table.Rows)];
+        var usual = RowTables.Thin(all[..^rows.OpenWeights.Count]);
         var added = rows.With(RowRoles.New).Length;
         List<string> notes = [];
         foreach (var (input, read) in NumbersOf(model, table))
         {
-            var values = Array.ConvertAll(RowTables.Thin(all), row => read(row));
+            var values = Array.ConvertAll(usual, row => read(row));
             var low = OrderStatistics.Quantile(values, Tail);
             var high = OrderStatistics.Quantile(values, 1 - Tail);
             var margin = MaxDistance * (high - low);
@@ -51,7 +52,9 @@ internal sealed record ExtremeInputs(RefitRows Rows, IReadOnlyList<string> Notes
         }
 
         var kept = rows with { Roles = roles };
-        return kept.Learned(isServed: false).Length > 0 ? new(kept, notes) : new(rows, []);
+        return added == 0 || kept.Learned(isServed: false).Length > 0
+            ? new(kept, notes)
+            : new(rows, []);
     }
 
     private static IEnumerable<(InputPlan Input, Func<int, float> Read)> NumbersOf(

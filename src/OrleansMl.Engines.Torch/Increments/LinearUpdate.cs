@@ -109,7 +109,7 @@ internal sealed class LinearUpdate(
         var recent = rows.LacksClass
             ? null
             : FitRecent(ToModel(stable), anchors, represented, isServed);
-        var blends = Vote(earlier, learned);
+        var blends = Vote(earlier, rows.Voters(isServed));
         var served = recent is null
             ? stable
             : Add(stable, head => blends[head].CorrectionFactor(Factors, rows.PeriodRows), recent);
@@ -149,10 +149,14 @@ internal sealed class LinearUpdate(
         bool isServed
     )
     {
-        var learned = RowTables.Thin(rows.Learned(isServed, RowRoles.Recent), MaxRecentRows);
-        var ages = rows.PeriodsAgo(learned);
+        var learned = RowTables.Thin(
+            rows.Learned(isServed, RowRoles.Recent | RowRoles.Open),
+            MaxRecentRows
+        );
+        var ages = rows.PeriodsBeforeAim(learned, isServed);
         var weights = Array.ConvertAll(ages, age =>
-            Math.Pow(0.5, age / ShortHalfLife) + (LongWeight * Math.Pow(0.5, age / LongHalfLife))
+            Math.Pow(0.5, Math.Abs(age) / ShortHalfLife)
+            + (LongWeight * Math.Pow(0.5, Math.Abs(age) / LongHalfLife))
         );
         var thinned = RowTables.Thin([.. Enumerable.Range(0, anchors.Length)], MaxAnchorRows);
         var scale = AnchorFraction * weights.Sum() / Math.Max(1, thinned.Sum(i => represented[i]));
@@ -226,21 +230,26 @@ internal sealed class LinearUpdate(
         );
 
     /// <summary>Lets the new rows vote on the correction's factor, by the start version's predictions for them.</summary>
-    private List<Blend> Vote(LinearModel earlier, int[] learned)
+    private List<Blend> Vote(LinearModel earlier, int[] voters)
     {
         var blends = Model
             .Heads.Select(head => Blend.Read(carried, _continuation.Start, head))
-            .Select(blend => blend with { LearnedRows = blend.LearnedRows + learned.Length })
+            .Select(blend => blend with { LearnedRows = blend.LearnedRows + rows.Count(voters) })
             .ToList();
         var bias = _continuation.Start.StoredName(ParameterNames.Of(Model)[^1].Name);
-        if (IsNewTask || rows.LacksClass || carried.Find(CarriedArrays.Recent, bias) is null)
+        if (
+            IsNewTask
+            || rows.LacksClass
+            || voters.Length == 0
+            || carried.Find(CarriedArrays.Recent, bias) is null
+        )
             return blends;
 
-        var batch = table.Take(RowTables.Thin(learned));
+        var batch = table.Take(RowTables.Thin(voters));
         var stable = earlier.Score(batch);
         var correction = ToModel(Read(name => carried.Find(CarriedArrays.Recent, name)!))
             .Score(batch);
-        var periods = rows.PeriodsOf(learned);
+        var periods = rows.PeriodsOf(voters);
         return
         [
             .. blends.Select(

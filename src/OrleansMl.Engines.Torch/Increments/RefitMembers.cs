@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Estimators.Trees;
 using OrleansMl.Engines.Torch.Increments.Rows;
 using OrleansMl.Engines.Torch.Training;
 
@@ -43,12 +44,26 @@ internal sealed class RefitMembers
                 )
             );
 
+        var carried = plan.Update is null ? null : new CarriedArrays((WarmStartInput)job.Start!);
+        var open = plan.LearnsOpenRows ? new OpenRowReader(loader.Reader, job, pulse) : null;
+        if (open is not null)
+            Rows = OpenRowSelector.Append(Rows, open.Scan(plan.Model));
+        if (carried?.FindOpenUntil() is { } until)
+            Rows = OpenRowSelector.MarkPreviewed(Rows, until, reader, job);
+
         var positions = Rows.Positions;
         var loaded = Plans.Select(member => Load(member.Plan.Model, positions)).ToList();
         _tables = loaded.ConvertAll(tables => tables.Train);
         RawInputs = loaded[0].RawInputs;
+        if (
+            plan.Update is not null
+            && CopiedRows.Unscore(Rows, _tables[0], Plans[0].Plan.Model) is var (unscored, note)
+        )
+        {
+            Rows = unscored;
+            Notes.Add(note);
+        }
 
-        var carried = plan.Update is null ? null : new CarriedArrays((WarmStartInput)job.Start!);
         Members = [.. Plans.Select((member, i) => Create(member.Plan, _tables[i]))];
 
         long[] FindNewlyTrainable()
@@ -73,7 +88,10 @@ internal sealed class RefitMembers
                 model,
                 job.Dataset,
                 rows,
-                columns => reader.Read(rows, columns),
+                columns =>
+                    rows is [.., var last] && last >= job.Dataset.Rows
+                        ? reader.Read(rows, columns).Concat(open!.ReadUnweighted(columns))
+                        : reader.Read(rows, columns),
                 KeyColumns.Of(plan, job.Dataset)
             );
 
@@ -87,6 +105,8 @@ internal sealed class RefitMembers
         {
             if (carried is null || member.NeedsTorch())
                 return new RetrainedMember(member, table, Rows, trainer);
+            if (Rows.OpenPeriods > 0)
+                table = table.Weight([.. Enumerable.Range(0, table.Rows).Select(Rows.WeightOf)]);
             if (member.Model.Trees is null)
             {
                 var extreme = ExtremeInputs.Find(member.Model, table, Rows);
@@ -145,5 +165,20 @@ internal sealed class RefitMembers
                     head.Weight * PredictionScorer.Loss(head, predictions[i], table.Targets[i], 0)
             )
             .Sum();
+    }
+
+    /// <summary>Returns the training loss of the best constant prediction for some rows.</summary>
+    public double ConstantLossOf(int[] rows)
+    {
+        var table = _tables[0].Take(rows);
+        return _plan
+            .Model.Heads.Index()
+            .Sum(head => head.Item.Weight * LossOf(head.Item, head.Index));
+
+        double LossOf(HeadPlan head, int index)
+        {
+            var scores = new TreeTarget(head, table.Targets[index], rows.Length).Begin;
+            return table.Loss(_plan.Model, index, [.. rows.SelectMany(_ => scores)]);
+        }
     }
 }

@@ -40,7 +40,9 @@ internal sealed class RefitScores(
     public IEnumerable<Evaluation> Evaluate(ModelPlan model)
     {
         var rows = members.Rows;
-        var learned = rows.Learned(isServed: false);
+        var learned = rows.Learned(isServed: false) is [_, ..] added
+            ? added
+            : rows.With(RowRoles.Recent | RowRoles.Sample);
         var train = plan.Update is null ? learned : RowTables.Thin(learned);
         yield return Score(model, train).ToEvaluation("train");
         if (rows.With(RowRoles.Validation) is [_, ..] validation)

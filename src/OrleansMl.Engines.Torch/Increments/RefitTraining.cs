@@ -9,9 +9,9 @@ using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Estimators.Trees;
+using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Increments.Rows;
 using OrleansMl.Engines.Torch.Training;
-using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Increments;
 
@@ -29,11 +29,11 @@ internal sealed class RefitTraining : ITrainingAttempt
     /// <summary>The served fit has learned the held-out rows, so a clearly higher loss on them means that it failed.</summary>
     private const double MaxRefitLossRatio = 1.25;
 
+    /// <summary>Open rows that raise the loss on the newest mature rows to this multiple of a constant's are more likely a fault than a drift.</summary>
+    private const double MaxOpenLossRatio = 3;
+
     /// <summary>A correction that lowers the loss to this fraction shows a shift.</summary>
     private const double ShiftLossRatio = 0.8;
-
-    /// <summary>With fewer validation rows, an update keeps the threshold of its start version.</summary>
-    private const int MinThresholdRows = 200;
 
     private readonly TrainingJob _job;
     private readonly TrainingPlan _plan;
@@ -107,6 +107,8 @@ internal sealed class RefitTraining : ITrainingAttempt
     private bool HasTargetMeans =>
         _members.Plans.Any(member => TargetEncoding.EncodedInputs(member.Plan.Model).Count > 0);
 
+    private bool HasOpenRows => Rows.OpenPeriods > 0;
+
     private RefitRows Rows => _members.Rows;
 
     public bool Run()
@@ -116,8 +118,10 @@ internal sealed class RefitTraining : ITrainingAttempt
             return false;
 
         var heldOut = Rows.With(RowRoles.New).Except(Rows.Learned(isServed: false)).ToArray();
-        _served = heldOut.Length == 0 ? _judged : Fit(isServed: true);
+        _served = heldOut.Length == 0 && !HasOpenRows ? _judged : Fit(isServed: true);
         _notes.Add(Describe(heldOut.Length));
+        if (HasOpenRows)
+            CheckOpenRows();
         CheckServed(heldOut);
         DescribeShift();
         return true;
@@ -132,7 +136,14 @@ internal sealed class RefitTraining : ITrainingAttempt
             [.. _judged.Select(fit => fit.Model)]
         );
         if (ThresholdTuning.IsNeeded(Model))
-            Model = TuneThresholds(scores);
+            Model = ThresholdTuning.Tune(
+                Model,
+                Rows.With(RowRoles.Validation) is [_, ..] validation
+                    ? scores.Score(Model, validation)
+                    : new(Model.Heads),
+                "validation rows",
+                _plan.Continuation?.Start.Plan
+            );
 
         var evaluations = _clock.Pause(() => scores.Evaluate(Model).ToList());
         _notes.AddRange(scores.Warnings);
@@ -143,16 +154,7 @@ internal sealed class RefitTraining : ITrainingAttempt
     public void Write(ModelFiles files)
     {
         int[] golden = [.. Enumerable.Range(0, (int)_members.RawInputs[0].Shape[0])];
-        var trained = _served
-            .Select(fit => fit.Model.Trained)
-            .Zip(_members.Plans, (model, member) =>
-                model with
-                {
-                    Weight = member.Weight,
-                    Plan = ThresholdTuning.CopyTo(model.Plan, Model),
-                }
-            );
-        files.Write([.. trained], _members.RawInputs, Predict(_served, golden));
+        files.Write(ToTrained(_served), _members.RawInputs, Predict(_served, golden));
 
         var test = Rows.With(RowRoles.Test);
         var outputs = test.Length == 0 ? [] : ModelFiles.ToServed(Model, Predict(_judged, test));
@@ -168,11 +170,30 @@ internal sealed class RefitTraining : ITrainingAttempt
                     }
                 )
         );
-        var (arrays, metadata) = new JudgedPredictions(
-            Array.ConvertAll(test, row => Rows.Rows[row].Position),
-            outputs
-        ).ToArrays(carried);
-        new SafetensorsFile(arrays, metadata).Write(files.JudgedPath);
+        if (HasOpenRows)
+            carried = carried.Append(
+                CarriedArrays.Of(
+                    CarriedArrays.OpenUntil,
+                    [Rows.With(RowRoles.Open).Max(row => Rows.Rows[row].Time)]
+                )
+            );
+        files.WriteJudged(
+            new JudgedPredictions(Array.ConvertAll(test, row => Rows.Rows[row].Position), outputs),
+            ToTrained(_judged),
+            carried
+        );
+
+        List<TrainedModelParameters> ToTrained(IReadOnlyList<MemberFit> fits) =>
+            [
+                .. fits.Select(fit => fit.Model.Trained)
+                    .Zip(_members.Plans, (model, member) =>
+                        model with
+                        {
+                            Weight = member.Weight,
+                            Plan = ThresholdTuning.CopyTo(model.Plan, Model),
+                        }
+                    ),
+            ];
     }
 
     public void Dispose() => _fits.ForEach(fit => fit.Model.Dispose());
@@ -193,9 +214,28 @@ internal sealed class RefitTraining : ITrainingAttempt
         var learned = _plan.Update is null
             ? $"The run learned all {Plurals.Count(Rows.Rows.Length, "row")}"
             : $"The update learned {Plurals.Count(Rows.With(RowRoles.New).Length, "new row")}, together with {Plurals.Count(Rows.With(RowRoles.Sample | RowRoles.Recent).Length, "old row")}";
+        if (HasOpenRows)
+            learned +=
+                $". Its correction also learned {Plurals.Count(Rows.OpenWeights.Count, "open row")}";
         if (heldOut == 0)
             return $"{learned}. The new rows are too few to hold any out.";
         return $"{learned}. The scores describe a fit without {heldOut:N0} of the {(_plan.Update is null ? "" : "new ")}rows. The served model is a second fit that includes them.";
+    }
+
+    /// <summary>The served fit aims at rows that nothing can judge yet. It may fit the mature ones worse, but only within reason.</summary>
+    private void CheckOpenRows()
+    {
+        var newest = RowTables.Thin(Rows.With(RowRoles.New | RowRoles.Recent));
+        var all = RowTables.Thin(Rows.With(RowRoles.New | RowRoles.Sample));
+        var served = _members.LossOf(_served.Select(fit => fit.Model), newest);
+        var judged = _members.LossOf(_judged.Select(fit => fit.Model), newest);
+        if (served <= MaxOpenLossRatio * Math.Max(judged, _members.ConstantLossOf(all)))
+            return;
+
+        _notes.Add(
+            $"Warning: following the open rows would raise the loss on the newest other rows from {judged:G4} to {served:G4}, so the first fit is served instead. Check the open rows for wrong values."
+        );
+        _served = _judged;
     }
 
     private void CheckServed(int[] heldOut)
@@ -212,6 +252,7 @@ internal sealed class RefitTraining : ITrainingAttempt
                 || (
                     heldOut.Length >= MinComparedRows
                     && !HasTargetMeans
+                    && !HasOpenRows
                     && served > MaxRefitLossRatio * judged
                 )
             )
@@ -247,37 +288,6 @@ internal sealed class RefitTraining : ITrainingAttempt
             _notes.Add(
                 $"The new rows show a shift, which the update follows: favoring recent rows lowers the loss on the {test.Length:N0} test rows by {100 * (1 - (corrected / longRun)):0}%. If no change was expected, check the rows."
             );
-    }
-
-    private ModelPlan TuneThresholds(RefitScores scores)
-    {
-        var validation = Rows.With(RowRoles.Validation);
-        var model =
-            validation.Length < MinThresholdRows
-                ? Model with
-                {
-                    Heads = [.. Model.Heads.Select(KeepThreshold)],
-                }
-                : Model;
-        return ThresholdTuning.IsNeeded(model)
-            ? ThresholdTuning.Tune(model, scores.Score(model, validation), "validation rows")
-            : model;
-
-        HeadPlan KeepThreshold(HeadPlan head) =>
-            head.ThresholdGoal is not null
-            && _plan.Continuation?.Start.Head(head.Name)?.Threshold is { } kept
-            && kept.PositiveIndex == (head.PositiveClass ?? 1)
-                ? head with
-                {
-                    Threshold = kept with
-                    {
-                        Reason =
-                            $"kept from the version in start_from, because {validation.Length:N0} validation rows are too few to tune it",
-                        Warning = null,
-                    },
-                    ThresholdGoal = null,
-                }
-                : head;
     }
 
     private IReadOnlyList<HeadPrediction> Predict(IReadOnlyList<MemberFit> fits, int[] rows) =>

@@ -18,6 +18,7 @@ internal sealed class RetrainedMember(
 ) : IRefittedMember
 {
     private readonly FoldLengths _lengths = new(1);
+    private (TrainingPlan Plan, int Rows)? _sized;
 
     private bool IsFineTuned => plan.Update is not null && !plan.Model.IsKernel();
 
@@ -34,16 +35,38 @@ internal sealed class RetrainedMember(
                     ? _lengths.ApplyTo(own, member: 0)
                     : own.WithoutEarlyStopping();
 
-        var model = trainer.Fit(own, TrainingRows(isServed), validation);
+        var training = TrainingRows(isServed);
+        var model = trainer.Fit(Size(own, training), training, validation);
         _lengths.Add(model.Length, model is FittedTrees trees ? trees.Rounds : []);
         return new(model);
+    }
+
+    /// <summary>Default trees choose their size for the judged fit, and the served one keeps their shape.</summary>
+    private TrainingPlan Size(TrainingPlan own, SplitTable training)
+    {
+        if (own.TreeShapes.Count == 0)
+            return own;
+
+        _sized ??= (TreeSizing.Choose(own, training, trainer), training.Rows);
+        var (chosen, judgedRows) = _sized.Value;
+        return chosen.RoundsByOutput is { } rounds
+            ? TreeSizing.WithRounds(chosen, rounds, (double)training.Rows / judgedRows)
+            : chosen;
     }
 
     private SplitTable TrainingRows(bool isServed)
     {
         var learned = rows.Learned(isServed, RowRoles.Sample);
+        var weights = learned.Select(row => (double)table.Targets[0].WeightOf(row));
         if (IsFineTuned)
-            return table.Take(Repeat(learned, rows.BalancingWeights(learned)));
+            return table.Take(
+                Repeat(
+                    learned,
+                    [.. weights.Zip(rows.BalancingWeights(learned), (own, other) => own * other)]
+                )
+            );
+        if (table.Targets[0].Weights is not null && plan.NeedsTorch() && !plan.Model.IsKernel())
+            return table.Take(Repeat(learned, [.. weights]));
 
         var taken = learned.Length == table.Rows ? table : table.Take(learned);
         return plan.HalfLife is { } halfLife

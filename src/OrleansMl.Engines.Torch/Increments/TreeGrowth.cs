@@ -52,7 +52,7 @@ internal sealed record TreeGrowth(int Rounds, double Strength, bool UsesAges)
             wanted = Math.Max(wanted, Math.Ceiling(settings.NumIterations * rows.PeriodsOf(added)));
 
         var rounds =
-            plan.Update.HasFixedRounds || isNewTask
+            (plan.Update.HasFixedRounds && added.Length > 0) || isNewTask
                 ? settings.NumIterations
                 : (int)Math.Min(wanted, settings.NumIterations);
         var strength = Math.Min(
@@ -60,8 +60,10 @@ internal sealed record TreeGrowth(int Rounds, double Strength, bool UsesAges)
             rounds * settings.LearningRate / (UpdateDefaults.Rounds * UpdateDefaults.StableRate)
         );
         // The newest rows hold few of a rare class, and with class weights the trees would take that for a change.
+        // Beside open rows, the newest mature rows are no longer recent, and the trees would keep what was chance in them.
         var usesAges =
             strength >= MinStrength
+            && rows.OpenPeriods == 0
             && !rows.LacksClass
             && plan.Model.Heads.All(head => head.ClassWeights.Count == 0)
             && rows.PeriodsOf(added) >= MinStrength

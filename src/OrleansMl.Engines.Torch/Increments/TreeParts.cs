@@ -35,18 +35,35 @@ internal sealed record TreeParts(HeadTrees Stable, HeadTrees? Recent, HeadTrees?
         return head.ClassWeights.Count > 0 ? ballot with { Prior = 0 } : ballot;
     }
 
+    /// <summary>The fraction of the recent correction that its own rows support. Without votes, no more of it is served.</summary>
+    public double Support { get; init; } = 1;
+
     /// <summary>Adds a correction, and moves the scores toward a constant.</summary>
     /// <param name="factor">The correction's factor.</param>
     /// <param name="confidence">The factor of the scores' distance from <paramref name="center"/>.</param>
     /// <param name="center">The best constant scores.</param>
-    public HeadTrees Serve(double factor, double confidence, double[] center)
+    /// <param name="levelRows">The rows on which a classifier keeps its mean probabilities, or null.</param>
+    public HeadTrees Serve(double factor, double confidence, double[] center, SplitTable? levelRows)
     {
         var correction = factor < 0 ? LongRun : Recent;
         var sum =
             correction is null || factor == 0
                 ? Stable
                 : Stable.Add(correction.Scale(Math.Abs(factor)));
-        return sum.Scale(confidence, Array.ConvertAll(center, score => (1 - confidence) * score));
+        var served = sum.Scale(
+            confidence,
+            Array.ConvertAll(center, score => (1 - confidence) * score)
+        );
+        if (levelRows is null || (ReferenceEquals(sum, Stable) && confidence == 1))
+            return served;
+
+        var score = Score(levelRows, center);
+        var levels = ClassLevels
+            .Of(score(0, 1), center.Length)
+            .Zip(ClassLevels.Of(score(Math.Sign(factor), 1), center.Length), (stable, corrected) =>
+                double.Lerp(stable, corrected, Math.Abs(factor))
+            );
+        return ClassLevels.Restore(served, score(factor, confidence), [.. levels]);
     }
 
     /// <summary>Returns a function that gives the scores of <see cref="Serve"/> for some rows, by factor and confidence.</summary>

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
@@ -50,10 +51,10 @@ internal sealed class TreeStages(TrainingPlan plan, NetworkTrainer trainer)
                 : WithAges(validation, new double[validation.Rows]);
         }
 
-        var stage = PlanOf(plan.Update!.StableTrees! with { NumIterations = rounds }, inputs) with
-        {
-            RoundsByOutput = _stoppedAt,
-        };
+        var settings = plan.Update!.StableTrees! with { NumIterations = rounds };
+        if (TreeDefaults.MinEvidenceOf(settings) is > 0 and var evidence)
+            settings = settings with { MinGainToSplit = evidence * FindDispersion(rows) };
+        var stage = PlanOf(settings, inputs) with { RoundsByOutput = _stoppedAt };
         using var fitted = trainer.FitTrees(stage, rows, validation);
         _stoppedAt = validation is null ? null : fitted.Rounds;
         var age = plan.Model.Inputs.Sum(input => input.Width);
@@ -83,6 +84,28 @@ internal sealed class TreeStages(TrainingPlan plan, NetworkTrainer trainer)
         }
         return rows with { Features = [new FeatureColumn.Dense(widened)] };
     }
+
+    /// <summary>Returns the factor between a split's gain and its chi-square statistic; 0 for a loss that has none.</summary>
+    private double FindDispersion(SplitTable rows) =>
+        plan
+            .Model.Heads.Select(
+                (head, i) =>
+                    head switch
+                    {
+                        { Type: not FeatureType.Number } => 1,
+                        { Loss: LossKind.MeanSquared } => new TreeTarget(
+                            head,
+                            rows.Targets[i],
+                            rows.Rows
+                        )
+                            .Values.Zip(rows.Targets[i].Offsets!, (value, score) =>
+                                Math.Pow(value - score, 2)
+                            )
+                            .Average(),
+                        _ => 0,
+                    }
+            )
+            .Min();
 
     private TrainingPlan PlanOf(TreesConfig settings, IReadOnlyList<InputPlan> inputs) =>
         plan with

@@ -28,6 +28,9 @@ internal sealed class TreeUpdate(
     /// <summary>The half-life of a row in the recent correction, in periods.</summary>
     private const double HalfLife = 0.18;
 
+    /// <summary>Its minimum as a fraction of the open rows, because the newest of those have mostly implied labels, which carry little news.</summary>
+    private const double OpenHalfLife = 0.25;
+
     /// <summary>The factor of the stable trees in an update of full strength.</summary>
     private const double Shrinkage = 0.7;
 
@@ -37,12 +40,21 @@ internal sealed class TreeUpdate(
     /// <summary>A large table's trees are full, so its many small updates need a lower limit to stay within 2.5 times the first size.</summary>
     private const int MaxKeptRounds = 160;
 
+    /// <summary>Votes of this weight leave the prior factor a tenth of the say, which is not worth two more fits.</summary>
+    private const double DecisiveVotes = 4.5;
+
+    /// <summary>The recent rows on which a classifier's mean probabilities are kept.</summary>
+    private const int LevelRows = 256;
+
     private readonly TreeStages _stages = new(plan, trainer);
     private readonly TreeParts?[] _earlier = ReadParts(plan, carried);
     private TreeGrowth? _growth;
     private (SplitTable Table, HeadTrees[] Trees, double[][] Scores) _shrunk;
 
     private IReadOnlyList<HeadPlan> Heads => plan.Model.Heads;
+
+    /// <summary>Open rows are news to the stable trees with or without a drift, so their correction starts from a high factor.</summary>
+    private bool HasLongRun => _growth!.IsStrong && rows.OpenPeriods == 0;
 
     private bool IsNewTask =>
         _earlier.Any(parts => parts is null || NewClasses.AreIn(parts.Stable))
@@ -65,34 +77,53 @@ internal sealed class TreeUpdate(
         [
             .. Heads.Select((head, i) => new TreeTarget(head, sample.Targets[i], sample.Rows)),
         ];
-        var blends = Vote(rows.Learned(isServed), targets);
+        var blends = Vote(rows.Voters(isServed), targets);
         _growth ??= TreeGrowth.Of(plan, table, rows, IsNewTask, blends[0].Correction);
+
+        var recent = RowTables.Thin(
+            rows.Learned(isServed, RowRoles.New | RowRoles.Recent | RowRoles.Open),
+            LevelRows
+        );
 
         // Scoring the earlier trees is the largest cost, so both fits share it unless their target means differ.
         if (_shrunk.Table != encoded)
         {
             HeadTrees[] shrunk =
             [
-                .. targets.Select((target, i) => Shrink(_earlier[i]?.Stable, sample, target)),
+                .. targets.Select(
+                    (target, i) => Shrink(_earlier[i]?.Stable, sample, target, LevelRowsOf(i))
+                ),
             ];
             _shrunk = (encoded, shrunk, Array.ConvertAll(shrunk, trees => trees.Predict(encoded)));
         }
-        var parts = Grow(sample, learned, isServed);
-        return new(
-            ToModel(i =>
-                blends[i]
-                    .CorrectionFactor(
-                        TreeParts.BallotOf(Heads[i], _growth.IsStrong),
-                        rows.PeriodRows
-                    )
-            )
-        )
+        var parts = Grow(sample, learned, isServed, blends);
+        return new(ToModel(FactorOf))
         {
             LongRun = ToModel(_ => -1),
             Carried = Heads
                 .SelectMany((head, i) => parts[i].ToArrays(head).Append(blends[i].ToArray(head)))
                 .Concat(sums),
         };
+
+        double FactorOf(int head)
+        {
+            var ballot = TreeParts.BallotOf(Heads[head], HasLongRun);
+            return blends[head]
+                .CorrectionFactor(
+                    ballot with
+                    {
+                        Prior = Math.Min(ballot.Prior, parts[head].Support),
+                    },
+                    rows.PeriodRows
+                );
+        }
+
+        SplitTable? LevelRowsOf(int head) =>
+            Heads[head].Type is FeatureType.Binary or FeatureType.Category
+            && recent.Length > 0
+            && !IsNewTask
+                ? encoded.Take(recent)
+                : null;
 
         WarmStartTrees ToModel(Func<int, double> factorOf) =>
             new(
@@ -106,7 +137,8 @@ internal sealed class TreeUpdate(
                                 .Serve(
                                     factorOf(head.Index),
                                     blends[head.Index].ConfidenceFactor,
-                                    targets[head.Index].Begin
+                                    targets[head.Index].Begin,
+                                    LevelRowsOf(head.Index)
                                 )
                     )
             );
@@ -135,7 +167,12 @@ internal sealed class TreeUpdate(
         ];
     }
 
-    private HeadTrees Shrink(HeadTrees? trees, SplitTable sample, TreeTarget target)
+    private HeadTrees Shrink(
+        HeadTrees? trees,
+        SplitTable sample,
+        TreeTarget target,
+        SplitTable? levelRows
+    )
     {
         if (trees is null)
             return new(target.Begin, "");
@@ -146,14 +183,17 @@ internal sealed class TreeUpdate(
         var rounds = _growth!.Rounds;
         var limit = Math.Min(MaxStableRounds, MaxKeptRounds + rounds);
         var kept = Math.Max(Math.Max(limit, trees.Rounds), 2 * rounds) - rounds;
-        return NewClasses.Initialize(
-            rounds == 0 ? trees : trees.Shrink(factor, kept),
-            sample,
-            target
-        );
+        var shrunk = rounds == 0 ? trees : trees.Shrink(factor, kept);
+        if (rounds > 0 && levelRows is not null)
+            shrunk = ClassLevels.Restore(
+                shrunk,
+                shrunk.Predict(levelRows),
+                ClassLevels.Of(trees.Predict(levelRows), trees.Begin.Length)
+            );
+        return NewClasses.Initialize(shrunk, sample, target);
     }
 
-    private TreeParts[] Grow(SplitTable sample, int[] learned, bool isServed)
+    private TreeParts[] Grow(SplitTable sample, int[] learned, bool isServed, Blend[] blends)
     {
         var update = plan.Update!;
         HeadTrees[]? added = null;
@@ -172,17 +212,29 @@ internal sealed class TreeUpdate(
 
         HeadTrees[]? recent = null;
         HeadTrees[]? longRun = null;
+        double[]? support = null;
         if (!rows.LacksClass && update.RecentTrees!.NumIterations > 0)
         {
-            var newest = rows.Learned(isServed, RowRoles.Recent);
-            var weights = Array.ConvertAll(rows.PeriodsAgo(newest), age =>
-                Math.Pow(0.5, age / HalfLife)
+            var newest = rows.Learned(isServed, RowRoles.Recent | RowRoles.Open);
+            var halfLife = Math.Max(HalfLife, OpenHalfLife * rows.OpenPeriods);
+            var weights = Array.ConvertAll(rows.PeriodsBeforeAim(newest, isServed), age =>
+                Math.Pow(0.5, Math.Abs(age) / halfLife)
             );
             recent = _stages.GrowCorrection(
                 update.RecentTrees,
                 WithStableScores(newest).Weight(weights)
             );
-            if (_growth.IsStrong)
+            if (blends.Any(blend => blend.Correction.Weight < DecisiveVotes))
+                support = CrossFitting.FindFactors(
+                    plan.Model,
+                    part =>
+                        WithStableScores(Array.ConvertAll(part, row => newest[row]))
+                            .Weight(Array.ConvertAll(part, row => weights[row])),
+                    rows.AgesOf(newest),
+                    halfLife * rows.PeriodRows,
+                    fold => _stages.GrowCorrection(update.RecentTrees, fold)
+                );
+            if (HasLongRun)
                 longRun = _stages.GrowCorrection(
                     update.LongRunTrees!,
                     WithStableScores(learned).Weight(rows.RepresentativeWeights(learned))
@@ -197,6 +249,9 @@ internal sealed class TreeUpdate(
                         recent?[i],
                         longRun?[i]
                     )
+                    {
+                        Support = support?[i] ?? 1,
+                    }
             ),
         ];
 
@@ -219,30 +274,34 @@ internal sealed class TreeUpdate(
         );
 
     /// <summary>Lets the new rows vote on the factors, by the start version's predictions for them.</summary>
-    private Blend[] Vote(int[] learned, TreeTarget[] targets)
+    private Blend[] Vote(int[] voters, TreeTarget[] targets)
     {
-        var batch = table.Take(RowTables.Thin(learned));
-        var periods = rows.PeriodsOf(learned);
+        var batch = table.Take(RowTables.Thin(voters));
+        var periods = rows.PeriodsOf(voters);
         return [.. Heads.Select(BlendOf)];
 
         Blend BlendOf(HeadPlan head, int index)
         {
             var earlier = Blend.Read(carried, plan.Continuation!.Start, head);
-            var blend = earlier with { LearnedRows = earlier.LearnedRows + learned.Length };
+            var blend = earlier with { LearnedRows = earlier.LearnedRows + rows.Count(voters) };
             if (
                 rows.LacksClass
-                || _earlier[index] is not { Recent: not null } parts
+                || voters.Length == 0
+                || _earlier[index] is not { } parts
                 || NewClasses.AreIn(parts.Stable)
             )
                 return blend;
 
             var ballot = TreeParts.BallotOf(head, parts.LongRun is not null);
             var score = parts.Score(batch, targets[index].Begin);
-            blend = blend.VoteOnCorrection(
-                ballot,
-                tried => batch.Loss(plan.Model, index, score(tried, earlier.ConfidenceFactor)),
-                periods
-            );
+
+            // A training from scratch has no correction yet, but these rows already show whether it is too confident.
+            if (parts.Recent is not null)
+                blend = blend.VoteOnCorrection(
+                    ballot,
+                    tried => batch.Loss(plan.Model, index, score(tried, earlier.ConfidenceFactor)),
+                    periods
+                );
             var factor = earlier.CorrectionFactor(ballot, rows.PeriodRows);
             return head.Type is FeatureType.Number
                 ? blend

@@ -10,8 +10,8 @@ using OrleansMl.Updates.Values;
 namespace OrleansMl.Engines.Torch.Online;
 
 /// <summary>
-/// Reads events as rows of a dataset's schema. Absent or malformed fields become missing values, and malformed ones are counted for reporting.
-/// An event with an unknown label or an outlier is treated as unlabeled and skipped.
+/// Reads events as rows of a dataset's schema. Absent fields become missing values.
+/// An event with a malformed field, an unknown label or an outlier is treated as unlabeled and skipped.
 /// </summary>
 internal sealed class EventRowReader(
     IReadOnlyList<string> events,
@@ -71,7 +71,10 @@ internal sealed class EventRowReader(
             foreach (var name in columns.Distinct())
             {
                 var column = screen.Widen(schema.Single(each => each.Name == name));
+                var unread = _values.Unread;
                 read[name] = _values.Read(column, rows);
+                if (_values.Unread > unread)
+                    _rejected.UnionWith(FindMalformed(column, rows));
                 _rejected.UnionWith(screen.Check(column, read[name], rows.Count));
             }
 
@@ -88,6 +91,16 @@ internal sealed class EventRowReader(
             rows.ForEach(row => row.Dispose());
         }
     }
+
+    private static IEnumerable<int> FindMalformed(DatasetColumn column, List<JsonDocument> rows) =>
+        Enumerable
+            .Range(0, rows.Count)
+            .Where(row =>
+            {
+                var one = new JsonColumns();
+                one.Read(column, [rows[row]]);
+                return one.Unread > 0;
+            });
 
     private static bool Has(JsonElement row, string column) =>
         row.ValueKind is JsonValueKind.Object

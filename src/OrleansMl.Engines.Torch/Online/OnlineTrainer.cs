@@ -143,7 +143,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 : (string[])
                     [
                         _plan.Model.Graph is null
-                            ? $"{_unread:N0} event values could not be parsed and were treated as missing; the first was: {_firstUnread}."
+                            ? $"{_unread:N0} event values could not be parsed, so their events were skipped; the first was: {_firstUnread}."
                             : $"{_unread:N0} event values could not be parsed or are not valid inputs of the graph; the first was: {_firstUnread}.",
                     ],
             .. DescribeAbsentInputs(),
@@ -199,8 +199,11 @@ internal sealed class OnlineTrainer : TrainingAttempt
         string.Join(" and ", _plan.Model.Heads.Select(head => $"'{head.Column}'"));
 
     private string OrInvalidInput =>
-        (_plan.Model.Graph is null ? "" : ", or a missing or invalid input")
-        + (_screen.HasOutliers ? ", or an outlier" : "");
+        (
+            _plan.Model.Graph is not null ? ", or a missing or invalid input"
+            : _unread > 0 ? ", or a malformed value"
+            : ""
+        ) + (_screen.HasOutliers ? ", or an outlier" : "");
 
     public override void Dispose()
     {

@@ -12,6 +12,7 @@ using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Estimators;
+using OrleansMl.Engines.Torch.Estimators.Trees;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Updates.Safetensors;
@@ -168,12 +169,13 @@ internal sealed class AnalysisContext
     /// <param name="plan">The model and its trainer, such as that of <see cref="PlanTraining"/> with another seed.</param>
     /// <param name="rows">The training rows, encoded for that plan's model.</param>
     /// <param name="validation">The rows for early stopping, if the plan uses it.</param>
-    public IFittedModel Train(TrainingPlan plan, SplitTable rows, SplitTable validation) =>
-        new NetworkTrainer(_job.OnSameSlot(_job.Training), _observer, _time, () => Batcher).Fit(
-            plan,
-            rows,
-            validation
+    public IFittedModel Train(TrainingPlan plan, SplitTable rows, SplitTable validation)
+    {
+        var trainer = new NetworkTrainer(_job.OnSameSlot(_job.Training), _observer, _time, () =>
+            Batcher
         );
+        return trainer.Fit(TreeSizing.Choose(plan, rows, trainer), rows, validation);
+    }
 
     private ModelPlan ReadPlan()
     {

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
@@ -118,6 +119,25 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
             }
         ).Write(WeightsPath);
         File.WriteAllBytes(GoldenPath, golden.ToJson());
+    }
+
+    /// <summary>Writes what judges a model that has learned its held-out rows.</summary>
+    /// <param name="judged">The judged fit's predictions.</param>
+    /// <param name="models">The judged fit. It is left out if it would repeat a pretrained encoder.</param>
+    /// <param name="carried">The statistics for the next update.</param>
+    public void WriteJudged(
+        JudgedPredictions judged,
+        IReadOnlyList<TrainedModelParameters> models,
+        IEnumerable<SafetensorsTensor> carried
+    )
+    {
+        using var onnx = new MemoryStream();
+        var inputs = models.SelectMany(model => model.Plan.Inputs);
+        if (judged.Rows.Length > 0 && inputs.All(input => input.FindEncoder() is null))
+            OnnxExporter.Write(models, onnx, _ => null);
+
+        var (arrays, metadata) = (judged with { Model = onnx.ToArray() }).ToArrays(carried);
+        new SafetensorsFile(arrays, metadata).Write(JudgedPath);
     }
 
     private static IEnumerable<SafetensorsTensor> Arrays(

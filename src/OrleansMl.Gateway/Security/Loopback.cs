@@ -16,6 +16,8 @@ internal static class Loopback
             throw RequestException.Unauthorized(
                 $"No API keys are configured, so only loopback requests are accepted. Set {SecurityOptions.Section}:{nameof(SecurityOptions.ApiKeys)}."
             );
+        if (ProxiedRequests.FindDenial(context.Request) is { } denial)
+            throw RequestException.Forbidden(denial);
         var host = context.Request.Host.Host;
         if (!IsName(host))
             throw RequestException.Forbidden(

@@ -27,12 +27,6 @@ internal sealed class InferenceService(
     /// <summary>Keeps a caller on one version of a split.</summary>
     public const string KeyHeader = "X-Request-Key";
 
-    /// <summary>The prediction ID, used to report its outcome.</summary>
-    public const string PredictionHeader = "X-Prediction-Id";
-
-    /// <summary>Marks a cached response.</summary>
-    public const string CacheHeader = "X-Cache";
-
     /// <summary>Marks a version number that a client library looked up for its user, who follows an alias.</summary>
     private const string ResolvedHeader = "X-Version-Resolved";
 
@@ -112,7 +106,7 @@ internal sealed class InferenceService(
             await limits.ChargeAsync(context, route, parsed.Request, body.Length);
             isRunning = true;
             response = await PredictAsync(route, parsed.Request, context, aborted);
-            SetHeaders(response, context);
+            PredictionHeaders.Set(response, context);
             // A sequence that began on an earlier version needs that version's labels.
             if (response.Version != version.Version)
                 labels = await LabelsAsync(
@@ -241,7 +235,7 @@ internal sealed class InferenceService(
             await limits.ChargeAsync(context, route, request, body.Length);
             isRunning = true;
             response = await PredictAsync(route, request, context, context.RequestAborted);
-            SetHeaders(response, context);
+            PredictionHeaders.Set(response, context);
         }
         catch (InvalidInputException)
             when (!isRunning
@@ -293,7 +287,7 @@ internal sealed class InferenceService(
     {
         await limits.ChargeAsync(context, route, request, bodyBytes);
         var response = await PredictAsync(route, request, context, context.RequestAborted);
-        SetHeaders(response, context);
+        PredictionHeaders.Set(response, context);
         return response;
     }
 
@@ -442,14 +436,6 @@ internal sealed class InferenceService(
         for (var i = 0; i < response.Outputs.Count; i++)
             size += response.Outputs[i].Data.Length;
         return size;
-    }
-
-    private static void SetHeaders(InferenceResponse response, HttpContext context)
-    {
-        if (response.IsCached)
-            context.Response.Headers[CacheHeader] = "hit";
-        if (response.PredictionId is { } id)
-            context.Response.Headers[PredictionHeader] = id.ToString();
     }
 
     private ValueTask<InferenceResponse> PredictAsync(

@@ -44,8 +44,9 @@ internal static class PredictionOrigins
                         .WithExposedHeaders(
                             HeaderNames.RetryAfter,
                             InferenceResponder.HeaderLength,
-                            InferenceService.PredictionHeader,
-                            InferenceService.CacheHeader,
+                            PredictionHeaders.Id,
+                            PredictionHeaders.Stored,
+                            PredictionHeaders.Cache,
                             PredictionStream.ReadingHeader,
                             PredictionStream.FeaturesHeader
                         )

@@ -342,7 +342,8 @@ internal sealed partial class FlowGrain(
         if (await run.GetAsync(cancellationToken) is not null)
             return;
 
-        var cause = firing.Cause ?? (firing.IsManual ? "by hand" : $"{firing.Due:O}");
+        var cause = firing.Cause
+            ?? (firing.IsManual ? FlowRunDocument.ManualCause : $"{firing.Due:O}");
         var request = firing.Ask is { } json
             ? JsonSerializer.Deserialize<FlowRunRequest>(json, ContractsJson.Options)
             : null;

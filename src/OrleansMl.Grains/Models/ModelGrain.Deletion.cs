@@ -113,7 +113,7 @@ internal sealed partial class ModelGrain : ITrashableModelGrain
         {
             var owner = $"model/{Name}@{number}";
             var record = await VersionGrain(number).GetAsync(cancellationToken);
-            if (record?.Lineage.Dataset is { } dataset)
+            foreach (var dataset in record?.Lineage.GetDatasets() ?? [])
                 await GrainFactory
                     .GetGrain<IDatasetGrain>(dataset.Name)
                     .ReleaseAsync(owner, cancellationToken);

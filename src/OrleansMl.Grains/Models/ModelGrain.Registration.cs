@@ -206,22 +206,27 @@ internal sealed partial class ModelGrain
         CancellationToken cancellationToken
     )
     {
-        if (version.Lineage.Dataset is not { } dataset)
-            return;
-        try
+        foreach (var dataset in version.Lineage.GetDatasets())
         {
-            await GrainFactory
-                .GetGrain<IDatasetGrain>(dataset.Name)
-                .HoldAsync(
-                    new DatasetHold { Holder = $"model/{version.Id}", Version = dataset.Version },
-                    cancellationToken
-                );
-        }
-        catch (NotFoundException)
-        {
-            // A run holds its dataset until the version takes over, so only an imported model can name a deleted dataset.
-            // Its lineage still records the name.
-            LogDatasetGone(version.Id, dataset);
+            try
+            {
+                await GrainFactory
+                    .GetGrain<IDatasetGrain>(dataset.Name)
+                    .HoldAsync(
+                        new DatasetHold
+                        {
+                            Holder = $"model/{version.Id}",
+                            Version = dataset.Version,
+                        },
+                        cancellationToken
+                    );
+            }
+            catch (NotFoundException)
+            {
+                // A run holds its dataset until the version takes over, so only an imported model can name a deleted dataset.
+                // Its lineage still records the name.
+                LogDatasetGone(version.Id, dataset);
+            }
         }
     }
 

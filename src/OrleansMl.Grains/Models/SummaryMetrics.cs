@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Grains.Models;
 
@@ -7,18 +8,22 @@ internal static class SummaryMetrics
 {
     private const int MaxMetrics = 16;
 
-    /// <summary>Returns the metrics of the first available split: test, validation, cross-validation or train.</summary>
+    /// <summary>Returns the metrics of the first available split: independent, test, validation, cross-validation or train.</summary>
     public static (string? Split, IReadOnlyDictionary<string, double> Metrics) Of(
         IReadOnlyList<Evaluation> evaluations
     )
     {
         foreach (
-            var split in (ReadOnlySpan<string>)["test", "validation", "cross_validation", "train"]
+            var split in (ReadOnlySpan<string>)
+                [IndependentScores.Split, "test", "validation", "cross_validation", "train"]
         )
         {
             foreach (var evaluation in evaluations)
             {
-                if (evaluation.Split == split)
+                if (
+                    evaluation.Split == split
+                    && evaluation is not { Split: IndependentScores.Split, Examples: 0 }
+                )
                     return (
                         split,
                         evaluation

@@ -48,7 +48,7 @@ internal sealed partial class ModelWatchGrain
             {
                 var diagnoses = DiagnosedAlerts.AreEnabled(watch);
                 await RestoreAsync(cancellationToken);
-                await CloseAsync(watch, route.Model, diagnoses, cancellationToken);
+                await CloseAsync(route.Serving.Policy, route.Model, diagnoses, cancellationToken);
                 await RaiseEarlyAsync(watch, diagnoses, cancellationToken);
                 if (watch.Quality is not null)
                     await EvaluateQualityAsync(watch, route.Model.Aliases, cancellationToken);
@@ -92,12 +92,13 @@ internal sealed partial class ModelWatchGrain
     }
 
     private async Task CloseAsync(
-        WatchPolicy watch,
+        ServingPolicy serving,
         ModelSnapshot model,
         bool diagnoses,
         CancellationToken cancellationToken
     )
     {
+        var watch = serving.Watch!;
         var now = time.GetUtcNow();
         var next = _state.Current;
         var done = new List<(OpenWindows Open, long Through)>();
@@ -117,6 +118,14 @@ internal sealed partial class ModelWatchGrain
                 _options,
                 open.Problems
             );
+            if (QualityPolicies.RetrainingOf(serving) is not null)
+                next = MonitoringWindowClosing.InheritInputAlerts(next, version, earlier =>
+                    _open
+                        .GetValueOrDefault(earlier)
+                        ?.Through(long.MaxValue)
+                        .Any(window => window.Window >= closed[0].Window)
+                        is true
+                );
             foreach (var window in closed.Where(_ => diagnoses))
                 next = await inputs.CloseAsync(next, open, watch, window, cancellationToken);
             next = ApplySilence(next, open, diagnoses);

@@ -57,17 +57,25 @@ internal static class MonitoringWindowClosing
             state = Apply(state, changes, active, options);
         }
 
+        // Forgetting a version clears its alerts, so those that have one go last. One without a closed window has just begun.
+        var alerted = state
+            .Alerts.Where(alert =>
+                alert is { Kind: AlertKinds.Input or AlertKinds.Rejections, ClearedAt: null }
+            )
+            .Select(alert => alert.Version)
+            .ToHashSet();
         VersionWatchState[] versions =
         [
             .. state
                 .Versions.Where(v => v.Version != version)
                 .Append(stored with { Problems = problems })
-                .OrderBy(v => v.ClosedThrough)
+                .OrderBy(v => v.Version == version || alerted.Contains(v.Version))
+                .ThenBy(v => (LastWindowOf(v), v.Version))
                 .TakeLast(options.VersionsPerModel),
         ];
         var idleSince = now.AddSeconds(-(double)policy.KeptWindows * profile.WindowSeconds);
         var recent = versions
-            .Where(v => v.Version == version || v.ClosedThrough >= profile.WindowOf(idleSince))
+            .Where(v => v.Version == version || LastWindowOf(v) >= profile.WindowOf(idleSince))
             .Select(v => v.Version)
             .ToHashSet();
 
@@ -84,6 +92,56 @@ internal static class MonitoringWindowClosing
             now,
             options
         );
+
+        long LastWindowOf(VersionWatchState v) =>
+            Math.Max(v.ClosedThrough, profile.WindowOf(v.Since));
+    }
+
+    /// <summary>
+    /// Gives a version of continuous training the alerts on the inputs of those that it has replaced. A fault of the requests outlasts them,
+    /// and only the version that gets the requests can tell when it ends.
+    /// </summary>
+    /// <param name="isBusy">Whether an earlier version still gets requests.</param>
+    public static ModelWatchState InheritInputAlerts(
+        ModelWatchState state,
+        int version,
+        Func<int, bool> isBusy
+    )
+    {
+        var inherited = state
+            .Alerts.Where(alert =>
+                alert is { Kind: AlertKinds.Input, ClearedAt: null }
+                && alert.Version < version
+                && !isBusy(alert.Version)
+            )
+            .Select(alert => alert.Id)
+            .ToHashSet();
+        if (inherited.Count == 0)
+            return state;
+
+        return state with
+        {
+            Alerts =
+            [
+                .. state.Alerts.Select(alert =>
+                    inherited.Contains(alert.Id) ? alert with { Version = version } : alert
+                ),
+            ],
+            Versions =
+            [
+                .. state.Versions.Select(each => each.Version == version ? AsSubtle(each) : each),
+            ],
+        };
+
+        // A short block may not show the fault.
+        VersionWatchState AsSubtle(VersionWatchState own) =>
+            own with
+            {
+                Inputs = (own.Inputs ?? new()) with
+                {
+                    Subtle = [.. own.Inputs?.Subtle ?? [], .. inherited],
+                },
+            };
     }
 
     /// <summary>Raises the alerts that do not wait for their window to close; returns the same state if there are none.</summary>

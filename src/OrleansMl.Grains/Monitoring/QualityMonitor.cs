@@ -50,7 +50,8 @@ internal sealed class QualityMonitor(QualityReader reader)
             await ReadAsync(model, quality, aliases, now, cancellationToken),
             windows,
             tasks,
-            aliases
+            aliases,
+            await reader.FindMatureBeforeAsync(model, serving, now, cancellationToken)
         );
     }
 
@@ -83,9 +84,16 @@ internal sealed class QualityMonitor(QualityReader reader)
                 now,
                 cancellationToken
             );
+        var matureBefore = await reader.FindMatureBeforeAsync(
+            model.Name,
+            serving,
+            now,
+            cancellationToken
+        );
         var changes = new DefaultQualityAlerts(state.Alerts, state.ForgottenThrough, now)
         {
             Retraining = retraining,
+            MatureBefore = matureBefore,
         }.Evaluate(tasks, windows, closedThrough, QualityPolicies.FeedbackPeriodOf(serving));
 
         // A user's rule cannot know that one class has arrived alone.

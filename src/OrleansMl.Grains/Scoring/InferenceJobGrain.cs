@@ -42,6 +42,9 @@ internal sealed class InferenceJobGrain(
     protected override TimeSpan? KeepFor(InferenceJobState state) =>
         state.Spec!.KeepFor ?? options.Value.KeepResults;
 
+    protected override bool HoldsOnlyCopy =>
+        State is { Phase: InferenceJobPhase.Succeeded, ResultDataset: null };
+
     protected override PooledWork Needs =>
         new()
         {

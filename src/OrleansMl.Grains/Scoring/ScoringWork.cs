@@ -1,10 +1,8 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
-using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
@@ -16,14 +14,12 @@ namespace OrleansMl.Grains.Scoring;
 /// <summary>Scores a stored request or a dataset version, resuming after the last recorded chunk.</summary>
 internal sealed class ScoringWork(
     IGrainFactory grains,
-    ILocalArtifacts artifacts,
     DatasetScoring datasets,
     ScoringShards shards,
     RequestScoring requests,
     BulkCompute compute,
     ScoreDelivery delivery,
     ModelSignatures signatures,
-    IModelSource models,
     IProjects projects,
     IOptions<ScoringOptions> options,
     TimeProvider time
@@ -65,26 +61,13 @@ internal sealed class ScoringWork(
         var earlier = job.Spec.Increment?.AppendTo is { } version
             ? await shards.ReadAsync(new(job.Spec.Output!, version), stop)
             : null;
-        var training = await GrainRetry.CallAsync(
-            () => TrainingDatasets.FindAsync(models, grains, artifacts, job.Spec.Model, stop),
-            time,
-            stop
-        );
 
         await using var slot = await compute.LoadAsync(work, [job.Spec.Model], stop);
         using var scorer = await shards.OpenAsync(job, manifest, slot, stop);
         if (job.Spec.WriteTo is { } destination)
             await delivery.CheckAsync(job.Id, destination, scorer.Plan.Schema, stop);
 
-        return await datasets.RunAsync(
-            job,
-            manifest,
-            earlier,
-            scorer,
-            training is { Policy: null } ? training.Schema : [],
-            report,
-            stop
-        );
+        return await datasets.RunAsync(job, manifest, earlier, scorer, report, stop);
     }
 
     private sealed class ChunkReporter(
@@ -131,11 +114,16 @@ internal sealed class ScoringWork(
                 )
             ).Id;
 
-        public Task DeliverAsync(DatasetManifest scores, CancellationToken cancellationToken) =>
+        public Task DeliverAsync(
+            DatasetManifest scores,
+            RejectedRows? rejected,
+            CancellationToken cancellationToken
+        ) =>
             delivery.WriteAsync(
                 work.Id,
                 work.Document.Spec.WriteTo!,
                 scores,
+                rejected,
                 RequireCurrentAsync,
                 cancellationToken
             );

@@ -57,7 +57,8 @@ internal static class RunCheckpoints
     public static AttemptAssignment CreateAssignment(
         TrainingRunId run,
         TrainingRunState state,
-        DatasetManifest dataset
+        DatasetManifest dataset,
+        DatasetManifest? openRows
     )
     {
         // A retry under the same lease must receive the same assignment, including the checkpoint that the attempt started from.
@@ -75,6 +76,7 @@ internal static class RunCheckpoints
             Attempt = state.Attempt,
             Spec = state.Spec!,
             Dataset = dataset,
+            OpenRows = openRows,
             ResumeFrom = resume?.Reference,
             TrainingSecondsBefore = resume?.TrainingSeconds ?? 0,
         };

@@ -22,7 +22,10 @@ internal sealed class RunInputs(
 )
 {
     public string MissingDatasetMessage =>
-        $"Dataset version {spec.Dataset} was not found; import it first.";
+        $"Dataset version {string.Join(" or ", Datasets)} was not found; import it first.";
+
+    private IEnumerable<DatasetVersionId> Datasets =>
+        new[] { spec.Dataset, spec.OpenRows }.OfType<DatasetVersionId>();
 
     private IDatasetGrain Dataset => grains.GetGrain<IDatasetGrain>(spec.Dataset.Name);
 
@@ -43,12 +46,20 @@ internal sealed class RunInputs(
             ? Dataset.GetVersionAsync(spec.Dataset.Version, cancellationToken)
             : Dataset.GetChargedVersionAsync(spec.Dataset.Version, run, cancellationToken);
 
+    /// <summary>Returns null if the run has no open rows. Otherwise, they must be held.</summary>
+    public async Task<DatasetManifest?> GetOpenRowsAsync(CancellationToken cancellationToken) =>
+        spec.OpenRows is { } open
+            ? await grains
+                .GetGrain<IDatasetGrain>(open.Name)
+                .GetVersionAsync(open.Version, cancellationToken)
+            : null;
+
     public async Task HoldAsync(CancellationToken cancellationToken)
     {
-        await Dataset.HoldAsync(
-            new DatasetHold { Holder = owner, Version = spec.Dataset.Version },
-            cancellationToken
-        );
+        foreach (var dataset in Datasets)
+            await grains
+                .GetGrain<IDatasetGrain>(dataset.Name)
+                .HoldAsync(new() { Holder = owner, Version = dataset.Version }, cancellationToken);
 
         // The warm-start version or an encoder may be deleted while the run is queued, but every attempt needs its files.
         if (spec.Start is { } start)
@@ -75,7 +86,13 @@ internal sealed class RunInputs(
         }
     }
 
-    public Task ReleaseDatasetAsync() => Dataset.ReleaseAsync(owner, CancellationToken.None);
+    public async Task ReleaseDatasetAsync()
+    {
+        foreach (var dataset in Datasets)
+            await grains
+                .GetGrain<IDatasetGrain>(dataset.Name)
+                .ReleaseAsync(owner, CancellationToken.None);
+    }
 
     /// <summary>Releases the warm-start and encoder files of a run that has succeeded.</summary>
     public async Task ReleaseModelFilesAsync(TrainingRunState state)

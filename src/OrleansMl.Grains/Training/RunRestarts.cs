@@ -1,4 +1,6 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Features.Inputs;
 
@@ -10,14 +12,31 @@ internal static class RunRestarts
     private const string Note =
         "The run started from the beginning with the current default settings, because an upgrade changed them after it was submitted.";
 
-    /// <summary>Gives the run the current defaults, and drops its checkpoints.</summary>
-    public static TrainingRunState Restart(this TrainingRunState state) =>
-        state.ContinueWith(
-            state.Spec! with
+    /// <summary>Returns a submitted spec with a revision of the defaults. An application that calls the grain itself names none.</summary>
+    public static async Task<TrainingRunSpec> WithDefaultsAsync(
+        this TrainingRunSpec spec,
+        IClusterUpgrade? upgrade,
+        CancellationToken cancellationToken
+    ) =>
+        DefaultsRevisions.IsKnown(spec.DefaultsRevision)
+            ? spec
+            : spec with
             {
-                DefaultsRevision = DefaultsRevisions.Current,
+                DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
+            };
+
+    /// <summary>Gives the run the defaults of a new one, and drops its checkpoints.</summary>
+    public static async Task<TrainingRunState> RestartAsync(
+        this TrainingRunState state,
+        IClusterUpgrade? upgrade
+    ) =>
+        state.ContinueWith(
+            await state.Spec!.WithDefaultsAsync(upgrade, CancellationToken.None) with
+            {
                 // The model's callers may have been written for the inputs that the run had until now.
-                KeepsNumericIds = true,
+                KeepsNumericIds =
+                    state.Spec!.KeepsNumericIds
+                    || state.Spec.DefaultsRevision < DefaultsRevisions.CountedVocabularies,
             }
         ) with
         {

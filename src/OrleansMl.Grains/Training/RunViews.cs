@@ -60,6 +60,7 @@ internal static class RunViews
             Lineage = new ModelLineage
             {
                 Dataset = spec.Dataset,
+                OpenRows = spec.OpenRows,
                 Data = spec.Data,
                 Run = run,
                 Attempt = result.Attempt,
@@ -69,7 +70,12 @@ internal static class RunViews
                 Parent = spec.Start?.Version,
                 Encoders = spec.Encoders?.Select(encoder => encoder.Version).Distinct().ToArray(),
                 Privacy = spec.Privacy,
-                Seen = spec.Seen,
+
+                // A run that an upgrade restarted may have refitted, although its submission did not plan to.
+                Seen =
+                    spec is { Start: null, Seen: { } seen } && result.Judged is not null
+                        ? new SeenRows { Dataset = seen.Dataset }
+                        : spec.Seen,
             },
             Evaluations = result.Evaluations,
             Notes = result.Notes,

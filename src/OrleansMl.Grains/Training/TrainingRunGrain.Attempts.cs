@@ -30,8 +30,9 @@ internal sealed partial class TrainingRunGrain
             if (
                 await Inputs.TryHoldAsync(cancellationToken)
                 && await Inputs.GetDatasetAsync(cancellationToken) is { } dataset
+                && await Inputs.GetOpenRowsAsync(cancellationToken) is var open
             )
-                return RunCheckpoints.CreateAssignment(RunId, State, dataset);
+                return RunCheckpoints.CreateAssignment(RunId, State, dataset, open);
         }
         catch (AccessRefusedException denial)
         {
@@ -116,7 +117,7 @@ internal sealed partial class TrainingRunGrain
         {
             _progress = null;
             _areDroppedRemoved = false;
-            await CommitAsync(State.Restart(), State.Course);
+            await CommitAsync(await State.RestartAsync(Services.Upgrade), State.Course);
         }
 
         var resume = State.Checkpoints is [.., var newest] ? newest : null;

@@ -10,7 +10,6 @@ using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Work;
 using OrleansMl.Services.Deletion;
@@ -218,7 +217,7 @@ internal sealed partial class TrainingRunGrain(
         await CommitAsync(
             new TrainingRunState
             {
-                Spec = spec with { DefaultsRevision = DefaultsRevisions.Current },
+                Spec = await spec.WithDefaultsAsync(Services.Upgrade, cancellationToken),
                 Initiators = Initiators.Current is { Count: > 0 } initiators ? initiators : null,
             },
             new WorkStateMachine { SubmittedAt = Now }

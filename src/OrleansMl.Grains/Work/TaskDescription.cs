@@ -62,7 +62,9 @@ internal sealed record TaskDescription(string? Subject, string? Rejection)
                 .Select(key => FindName(mapping[key]))
                 .FirstOrDefault(name => name is not null),
             JsonArray list => string.Join(", ", list.Select(FindName)),
-            JsonValue value when value.TryGetValue(out string? text) => text,
+            // Several lines are an embedded document.
+            JsonValue value when value.TryGetValue(out string? text) && !text.Contains('\n') =>
+                text,
             _ => null,
         };
 

@@ -8,6 +8,7 @@ using OrleansMl.Core.Code;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Datasets;
@@ -59,6 +60,9 @@ internal sealed partial class WorkGrain(
     protected override TimeSpan? KeepFor(WorkState state) =>
         state.Spec!.KeepFor ?? Kind(state.Spec).KeepFor;
 
+    protected override bool HoldsOnlyCopy =>
+        State.Files.Any(file => file.Name.StartsWith(CodeFiles.Outputs, StringComparison.Ordinal));
+
     protected override PooledWork Needs
     {
         get
@@ -107,6 +111,12 @@ internal sealed partial class WorkGrain(
     public async Task<WorkSnapshot> SubmitAsync(WorkSpec spec, CancellationToken cancellationToken)
     {
         spec = spec with { SubmittedBy = ChangeNotes.CallerOr(spec.SubmittedBy) };
+        if (
+            spec.Kind == SearchWork.Kind
+            && Services.Upgrade is { } upgrade
+            && await upgrade.IsOpenAsync(cancellationToken)
+        )
+            spec = spec with { Document = PreviousReleaseKeys.Adapt(spec.Document) };
 
         if (State.Spec is not { } existing)
             await CreateAsync(spec, cancellationToken);

@@ -9,6 +9,9 @@ namespace OrleansMl.Grains.Work;
 // A trashed task's state is nested in an empty one, so the task does not exist for any other method.
 internal abstract partial class WorkItemGrain<TState, TSnapshot> : ITrashableGrain
 {
+    /// <summary>Whether the task has results that exist nowhere else, so that it goes to the trash when it expires.</summary>
+    protected virtual bool HoldsOnlyCopy => false;
+
     public async Task TrashAsync(
         int? version,
         bool force,
@@ -80,6 +83,22 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : ITrashableGra
                     ? $"{_names.Noun} '{Id}' is in the trash. Restore or purge it with 'oml trash', or choose another ID."
                     : $"{_names.Noun} '{Id}' was deleted, and its ID cannot be used again. Choose another ID."
             );
+    }
+
+    private async Task ExpireToTrashAsync()
+    {
+        try
+        {
+            // A restore pins what this author deleted.
+            await ServiceProvider.MoveToTrashAsync(
+                ResourceRefs.OfHolder(Owner)!,
+                DeletionSweep.Rule
+            );
+        }
+        catch (ConflictException)
+        {
+            // A running task still needs the results. The reminder's next tick tries again.
+        }
     }
 
     private Task<bool> IsPinnedAsync() =>

@@ -317,6 +317,12 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         {
             if (State.ExpiresAt > Now || await IsPinnedAsync())
                 return;
+            if (HoldsOnlyCopy)
+            {
+                await ExpireToTrashAsync();
+                return;
+            }
+
             await DequeueIfCancelledAsync();
             await ShardCache.ClearAsync(References, Owner, CancellationToken.None);
             await References.ReleaseAsync(Owner, CancellationToken.None);

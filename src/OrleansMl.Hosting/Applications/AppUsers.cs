@@ -7,14 +7,6 @@ namespace OrleansMl.Hosting.Applications;
 /// <summary>Decides what the application's own authentication means for a request to OrleansMl.</summary>
 internal sealed class AppUsers(AppSettings settings)
 {
-    // UseForwardedHeaders replaces X-Forwarded-For with X-Original-For.
-    private static readonly string[] ProxyHeaders =
-    [
-        "Forwarded",
-        "X-Forwarded-For",
-        "X-Original-For",
-    ];
-
     private static readonly HostRequest Anonymous = new(User: null, []);
 
     public bool HasAuthentication => settings.Configuration.Security.IsConfigured();
@@ -30,9 +22,8 @@ internal sealed class AppUsers(AppSettings settings)
         if (HasAuthentication)
             return null;
 
-        // A reverse proxy on this machine makes remote requests look local.
-        if (Array.Find(ProxyHeaders, context.Request.Headers.ContainsKey) is { } header)
-            return $"No API keys are configured, so requests through a proxy are denied. This request has the header {header}. Set OrleansMl:Security:ApiKeys.";
+        if (ProxiedRequests.FindDenial(context.Request) is { } denial)
+            return denial;
 
         // A fallback policy admits every customer.
         return IsSignedIn(context) && !HasExplicitPolicy(context.GetEndpoint()!.Metadata)

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Work;
 using OrleansMl.Hosting.Training.Jobs;
@@ -49,6 +50,10 @@ internal sealed class AnalysisWork(SupervisorServices services, IGrainFactory gr
         var training = new TrainingJob
         {
             Config = version.Lineage.Config ?? "",
+            DefaultsRevision = Math.Max(
+                version.Lineage.DefaultsRevision,
+                DefaultsRevisions.Previous
+            ),
             KeepsNumericIds = version.Lineage.KeepsNumericIds,
             Dataset = JoinedRows.AsSource(dataset, version.Lineage.Data?.Source),
             ShardPaths = [],

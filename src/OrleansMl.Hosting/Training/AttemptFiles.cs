@@ -108,7 +108,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         {
             Config = spec.Config,
             OriginalConfig = spec.OriginalConfig,
-            KeepsListedVocabularies = spec.DefaultsRevision != DefaultsRevisions.Current,
+            DefaultsRevision = spec.DefaultsRevision,
             KeepsNumericIds = spec.KeepsNumericIds,
             ChecksSanity = spec.ChecksSanity,
             EventsBefore = spec.EventsBefore,

@@ -105,6 +105,9 @@ internal sealed partial class AttemptSession
         return job with
         {
             Part = part,
+            OpenRows = Assignment.OpenRows is { } open
+                ? new(open, await files.FetchShardsAsync(open))
+                : null,
             ResumeFrom = Assignment.ResumeFrom is { } checkpoint
                 ? await files.FetchAsync(checkpoint.Artifact)
                 : null,

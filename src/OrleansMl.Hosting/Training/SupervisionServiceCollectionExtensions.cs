@@ -103,6 +103,7 @@ internal static class SupervisionServiceCollectionExtensions
             options.WaitsForComputeSlots = true;
             options.Slots = _ => trains ? 4 : 0;
         });
+        BacktestWork.Register(services);
         var trials = TrialSlots.Of(silo);
         services.AddSingleton(trials);
         services.AddSingleton(provider =>

@@ -12,6 +12,9 @@ internal sealed record CodeEnvironment
     /// <summary>The path of <c>bwrap</c>, <c>podman</c> or <c>docker</c>.</summary>
     public string? LauncherPath { get; init; }
 
+    /// <summary>Whether Docker's daemon runs in rootless mode.</summary>
+    public bool HasRootlessDaemon { get; init; }
+
     public string? Image { get; init; }
 
     public string? Python { get; init; }

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Code;
 using OrleansMl.Platform;
+using OrleansMl.Services.Code.Processes;
 
 namespace OrleansMl.Services.Code;
 
@@ -72,7 +73,17 @@ public sealed class CodeEnvironments(CodeOptions options)
             known = await LocateAsync(name, cancellationToken);
             _located[name] = known;
         }
-        return known;
+
+        // The daemon may have been down, or replaced, since the last attempt.
+        return known.Launcher is CodeLauncher.Docker
+            ? known with
+            {
+                HasRootlessDaemon = await ContainerEngine.IsRootlessAsync(
+                    known.LauncherPath!,
+                    TimeProvider.System
+                ),
+            }
+            : known;
     }
 
     internal static bool IsContainer(CodeLauncher? launcher) =>

@@ -14,27 +14,13 @@ internal sealed class ContainerCommands(
     // The scheduler's weight of a process with nice 10, where 1,024 is normal.
     private const int CpuShares = 110;
 
-    // What a container engine's client needs to find its daemon, storage and registry credentials.
-    private static readonly string[] EngineVariables =
-    [
-        "PATH",
-        "HOME",
-        "TMPDIR",
-        "XDG_RUNTIME_DIR",
-        "DOCKER_HOST",
-        "DOCKER_CONFIG",
-        "CONTAINER_HOST",
-        "CONTAINERS_CONF",
-        "CONTAINERS_STORAGE_CONF",
-    ];
-
     private CodeEnvironment Environment => session.Environment;
 
     private CodeFolders Folders => session.Folders;
 
     private bool IsPodman => Environment.Launcher is CodeLauncher.Podman;
 
-    private bool IsRootless => IsPodman && !System.Environment.IsPrivilegedProcess;
+    private bool IsRootlessPodman => IsPodman && !System.Environment.IsPrivilegedProcess;
 
     /// <summary>Runs a worker in the network of the container <paramref name="networkHolder"/>, or else in the machine's.</summary>
     public ProcessCommand Worker(
@@ -49,19 +35,22 @@ internal sealed class ContainerCommands(
             "--network",
             networkHolder is null ? "host" : $"container:{networkHolder}",
         ]);
-        options.AddRange(["--memory", $"{memoryBytes}", "--pids-limit", $"{maxThreads}"]);
+        options.AddRange(["--pids-limit", $"{maxThreads}"]);
+
+        // The second limit includes the swap space, which is otherwise as large as the memory.
+        options.AddRange(["--memory", $"{memoryBytes}", "--memory-swap", $"{memoryBytes}"]);
 
         // A daemon's containers do not inherit the client's priority. Rootless Podman's do, and it may lack the CPU controller.
         options.AddRange(["--oom-score-adj", "1000"]);
-        if (!IsRootless)
+        if (!IsRootlessPodman)
             options.AddRange(["--cpu-shares", $"{CpuShares}"]);
 
-        // The code runs as the silo's user, so that the silo can read and delete its files.
+        // The code runs as the silo's user, so that the silo can read and delete its files. Rootless Docker maps that user to root.
         var (user, group) = ProcessTree.ReadOwnUser();
-        options.AddRange(["--user", $"{user}:{group}"]);
+        options.AddRange(["--user", Environment.HasRootlessDaemon ? "0:0" : $"{user}:{group}"]);
 
         // /sys can be mounted only in the user namespace that owns the network.
-        if (IsRootless)
+        if (IsRootlessPodman)
             options.AddRange([
                 "--userns",
                 networkHolder is null ? "keep-id" : $"container:{networkHolder}",
@@ -91,7 +80,7 @@ internal sealed class ContainerCommands(
         List<string> options = ["--network", "none", "--user", "0:0"];
         foreach (var capability in "NET_ADMIN NET_BIND_SERVICE DAC_OVERRIDE".Split(' '))
             options.AddRange(["--cap-add", capability]);
-        if (IsRootless)
+        if (IsRootlessPodman)
             options.AddRange(["--userns", "keep-id"]);
         if (needsTunnel)
             options.AddRange(["--device", "/dev/net/tun"]);
@@ -157,17 +146,12 @@ internal sealed class ContainerCommands(
         foreach (var (variable, value) in variables)
             line.AddRange([
                 "--env",
-                EngineVariables.Contains(variable) ? $"{variable}={value}" : variable,
+                ContainerEngine.Variables.Contains(variable) ? $"{variable}={value}" : variable,
             ]);
         line.AddRange(["--env", $"{ProcessTree.TagVariable}={tag}"]);
         line.AddRange(["--entrypoint", command[0], Environment.Image!, .. command.Skip(1)]);
 
-        foreach (var variable in EngineVariables)
-        {
-            variables.Remove(variable);
-            if (System.Environment.GetEnvironmentVariable(variable) is { } value)
-                variables[variable] = value;
-        }
+        ContainerEngine.UseOwnVariables(variables);
 
         // Podman creates a file in its working directory, so the code must not be able to place a link there.
         var directory = Directory.CreateDirectory(Path.Combine(Folders.Root, name)).FullName;

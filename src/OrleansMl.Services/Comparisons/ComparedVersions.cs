@@ -146,6 +146,22 @@ public sealed class ComparedVersions(
         );
     }
 
+    /// <summary>Returns the scores of a document's versions on all of its rows.</summary>
+    internal async Task<SliceScore> CompareAllAsync(
+        EvaluateDocument document,
+        CancellationToken cancellationToken
+    )
+    {
+        var found = await FindAsync(document, PromotionPolicy.ChampionAlias, cancellationToken);
+        var scores = await CompareAsync(
+            found,
+            document,
+            _ => Task.CompletedTask,
+            cancellationToken
+        );
+        return scores.Slices[0];
+    }
+
     /// <summary>Scores both versions on the same rows for the rules that compare them; null if their stored scores are comparable.</summary>
     /// <param name="dataset">The dataset that the promotion names, or null.</param>
     /// <param name="split">The split of that dataset.</param>

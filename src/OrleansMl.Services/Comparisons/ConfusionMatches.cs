@@ -11,4 +11,7 @@ public sealed class ConfusionMatches
 
     /// <summary>The number of searched rows that the model could not score.</summary>
     public int Rejected { get; internal set; }
+
+    /// <summary>Whether the served model predicted them, although it has learned held-out rows.</summary>
+    public bool MayBeLearned { get; internal set; }
 }

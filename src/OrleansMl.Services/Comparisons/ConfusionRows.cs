@@ -10,6 +10,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -26,7 +27,8 @@ public sealed class ConfusionRows(
     ScoringCalls calls,
     ILocalArtifacts artifacts,
     IDatasetShards shards,
-    TimeProvider time
+    TimeProvider time,
+    IInferenceEngine? engine = null
 )
 {
     private const int BatchRows = 256;
@@ -81,7 +83,15 @@ public sealed class ConfusionRows(
             RowSource.Of(dataset)
         );
         using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
-        var search = new Search(version, dataset, query, admit, calls.WithoutMonitoring());
+        using var judged = await JudgedModels.LoadAsync(
+            artifacts,
+            engine,
+            version,
+            cancellationToken
+        );
+        var scoring = judged is null ? calls.WithoutMonitoring() : calls.WithSession(judged);
+        var search = new Search(version, dataset, query, admit, scoring);
+        search.Matches.MayBeLearned = version.Judged is not null && judged is null;
         var size = inputs.Mapping.ReadsImageFiles ? BatchPhotos : BatchRows;
         await foreach (var (batch, first) in ReadAsync(dataset, query.From, cancellationToken))
         {

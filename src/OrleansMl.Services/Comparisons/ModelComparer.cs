@@ -5,12 +5,15 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Comparisons.Rows;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Validation;
 using OrleansMl.Services.Comparisons.Shards;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
@@ -27,7 +30,9 @@ public sealed class ModelComparer(
     ILocalArtifacts artifacts,
     IDatasetShards shards,
     IRowExpressions expressions,
-    ShardJobs jobs
+    ShardJobs jobs,
+    IInferenceEngine? engine = null,
+    BlockingRowReader? reader = null
 )
 {
     private const int MinSampleRows = 30;
@@ -46,14 +51,34 @@ public sealed class ModelComparer(
     internal ModelComparer WithModel(
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
     ) =>
-        new(grains, _calls.WithModel(model), signatures, artifacts, shards, expressions, jobs)
+        new(
+            grains,
+            _calls.WithModel(model),
+            signatures,
+            artifacts,
+            shards,
+            expressions,
+            jobs,
+            engine,
+            reader
+        )
         {
             ReplacesModel = true,
         };
 
     /// <summary>Returns an instance that works for a task, and runs versions on its compute slot if it has one.</summary>
     internal ModelComparer InTask(ComparisonTask task, ISlotModels? slot) =>
-        new(grains, _calls.OnSlot(slot), signatures, artifacts, shards, expressions, jobs)
+        new(
+            grains,
+            _calls.OnSlot(slot),
+            signatures,
+            artifacts,
+            shards,
+            expressions,
+            jobs,
+            engine,
+            reader
+        )
         {
             IsOnSlot = slot is not null,
             Owner = task,
@@ -81,7 +106,7 @@ public sealed class ModelComparer(
         ArgumentNullException.ThrowIfNull(model);
         ModelVersionSnapshot[] models =
             other is null || other.Id == model.Id ? [model] : [model, other];
-        var chosen = await ComparedRows.ChooseAsync(
+        var chosen = await ComparedRowsReader.ChooseAsync(
             grains,
             ReplacesModel ? null : artifacts,
             models,
@@ -129,6 +154,12 @@ public sealed class ModelComparer(
         CancellationToken cancellationToken
     )
     {
+        chosen = await new LearnedCases(grains, artifacts, shards).ExcludeAsync(
+            chosen,
+            models,
+            dataset,
+            cancellationToken
+        );
         var sides = await SidesAsync(
             models,
             dataset,
@@ -138,6 +169,21 @@ public sealed class ModelComparer(
         );
         try
         {
+            foreach (var (model, side) in models.Zip(sides))
+            {
+                if (
+                    job.Split == "test"
+                    && !ReplacesModel
+                    && JudgedRows.NeedModel(model, dataset, hasRival: models.Length > 1)
+                )
+                    side.JudgedModel = await JudgedModels.LoadAsync(
+                        artifacts,
+                        engine,
+                        model,
+                        cancellationToken
+                    );
+            }
+
             var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
             var weakLabels = job.Split == "test" ? FindWeakLabels(dataset, sides[0]) : [];
             return new(_calls, shards, artifacts, dataset, chosen, sides, images, weakLabels);
@@ -173,13 +219,16 @@ public sealed class ModelComparer(
 
         var weakLabels = FindWeakLabels(dataset, first);
         var tally = new ComparisonTally(
-            shards,
+            (path, columns, skip, take) => shards.ReadRows(path, columns, skip, take),
             model,
             dataset,
             sides,
             program,
             [.. document.Slices.Keys]
-        );
+        )
+        {
+            Implausible = await FindImplausibleAsync(model, first, dataset, cancellationToken),
+        };
 
         var ranges = ComparisonRanges.Of(models, dataset, chosen);
         var key = JsonSerializer.Serialize(job, ContractsJson.Options);
@@ -213,7 +262,7 @@ public sealed class ModelComparer(
 
             using var file = await artifacts.AcquireAsync(range.File, cancellationToken);
             var done = await ScoringCalls.OffPoolAsync(
-                () => tally.Add(file.Path, range, predicted),
+                () => tally.Add(file.Path, range.Skip, range.Rows, predicted.Rows, predicted.Sides),
                 cancellationToken
             );
             if (Owner?.Report is null)
@@ -228,6 +277,7 @@ public sealed class ModelComparer(
             RequireFit(sides[^1], whole.Against, whole.Rows);
         }
         var warnings = await FindWarningsAsync(models, sides, dataset, cancellationToken);
+        warnings.AddRange(tally.Implausible.Select(labels => labels.Note));
         if (unanswered == 0 && !first.HasScored && first.DescribeRejected() is { } rejection)
             throw new InvalidInputException(rejection);
 
@@ -247,7 +297,8 @@ public sealed class ModelComparer(
             Imputed = first.Notes.Imputed,
             AgainstImputed = second?.Notes.Imputed,
             Dataset = dataset.Id,
-            RowNote = chosen.Describe(judged),
+            RowNote = predictor.Chosen.Describe(judged),
+            LearnedCases = predictor.Chosen.LearnedCases?.Count,
             JudgedFits = judged.Count > 0 ? judged : null,
             Unanswered = unanswered,
             WithoutTruth = tally.WithoutTruth,
@@ -260,6 +311,24 @@ public sealed class ModelComparer(
         };
     }
 
+    private async Task<IReadOnlyList<ImplausibleLabels>> FindImplausibleAsync(
+        ModelVersionSnapshot model,
+        ComparedSide side,
+        DatasetManifest dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        List<string> targets =
+        [
+            .. side
+                .Outputs.Where(output => output.IsRegression)
+                .Select(output => output.Truth.Name),
+        ];
+        return reader is null || targets.Count == 0 || ImplausibleLabels.AreKeptBy(model)
+            ? []
+            : await reader.FindImplausibleAsync(targets, dataset, cancellationToken);
+    }
+
     private async Task<List<string>> FindWarningsAsync(
         ModelVersionSnapshot[] models,
         List<ComparedSide> sides,
@@ -267,26 +336,14 @@ public sealed class ModelComparer(
         CancellationToken cancellationToken
     )
     {
-        var warnings = models
+        return models
+            .Where((_, i) => sides[i].JudgedModel is null)
             .Select(version => UnseenRows.Warn(version, dataset))
             .Prepend(await BlockedRows.FindWarningAsync(grains, dataset.Id, cancellationToken))
             .Concat(sides.Select(side => side.DescribeRejected()))
             .OfType<string>()
             .Concat(sides.SelectMany(side => side.DescribeUnknownLabels()))
             .ToList();
-        foreach (var (version, side) in models.Zip(sides))
-        {
-            var units = await TrainingDatasets.CompareUnitsAsync(
-                grains,
-                artifacts,
-                version,
-                dataset,
-                side.ColumnNames,
-                cancellationToken
-            );
-            warnings.AddRange(units.Select(difference => $"For {version.Id}, {difference}."));
-        }
-        return warnings;
     }
 
     /// <summary>Checks that versions can be compared on a dataset, and returns the lineage names of the feature views and tables that they would read.</summary>

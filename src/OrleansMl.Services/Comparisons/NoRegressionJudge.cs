@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Comparisons;
@@ -24,41 +23,17 @@ internal sealed class NoRegressionJudge(
     )
     {
         var trained = await FindTrainedAsync(cancellationToken);
-        var check = Begin(trained, comparison);
-        var reason = check.LacksRows
-            ? $"there are too few rows ({comparison.Slices[0].Rows}) to show whether it is worse than {served.Id}"
-            : $"it is not clearly worse than {served.Id}: {Promotions.Describe(comparison.Slices)}";
-        List<string> warnings = [.. comparison.Warnings ?? []];
-        if (check.FindDataChange() is { } dataChange)
-            warnings.Insert(0, dataChange);
-
-        if (!check.IsUpdate && !isHoldOut)
-        {
-            var before = await DescribeAsync(trained.Lineage.Dataset, cancellationToken);
-            var after = await DescribeAsync(comparison.Dataset, cancellationToken);
-            if (before is not null && before.Id.Name == after?.Id.Name)
-                warnings.AddRange(DatasetChanges.FindMissingCategories(served, before, after));
-
-            // A comparison with a row note has already left out the rows that a version has seen, unless a new import hides which they are.
-            var mayBeBiased =
-                before is null
-                || after is null
-                || comparison.Slices is [{ Rows: 0 }, ..]
-                || !DatasetChanges.KeepsSplits(before, after)
-                || check.RecognizesTestRows();
-            var wasImportedAgain =
-                after is not null
-                && before?.Id.Name == after.Id.Name
-                && UnseenRows.MayRepeatLearnedRows(served, after);
-            if ((mayBeBiased && comparison.RowNote is null) || wasImportedAgain)
-            {
-                check = check with { UsesOwnScores = true };
-                reason +=
-                    $". {served.Id} may have been trained on these rows, so each version's own test score counts too";
-            }
-        }
-
-        return await ConcludeAsync(check, reason, warnings, cancellationToken);
+        var (check, reason, warnings) = new NoRegressionRule(candidate, served, trained).Examine(
+            comparison,
+            isHoldOut,
+            await DescribeAsync(trained.Lineage.Dataset, cancellationToken),
+            await DescribeAsync(comparison.Dataset, cancellationToken)
+        );
+        return
+            !isHoldOut
+            && new StoredScoreCheck(candidate, served).FindIndependentObjection() is { } objection
+            ? new(IsPassed: false, objection, comparison)
+            : await ConcludeAsync(check, reason, warnings, cancellationToken);
     }
 
     /// <summary>Decides by the versions' own scores.</summary>
@@ -75,7 +50,7 @@ internal sealed class NoRegressionJudge(
         var isSameClass =
             candidate.RowClass is { } rowClass
             && (classes?.Current == rowClass || classes?.FindEarlier(rowClass) is not null);
-        var check = Begin(trained, null) with
+        var check = new NoRegressionRule(candidate, served, trained).Begin(null) with
         {
             UsesOwnScores =
                 isSameClass
@@ -92,24 +67,6 @@ internal sealed class NoRegressionJudge(
     }
 
     private IModelGrain Model => grains.GetGrain<IModelGrain>(candidate.Id.Name);
-
-    private NoRegressionCheck Begin(ModelVersionSnapshot trained, ModelComparison? comparison) =>
-        new(
-            VersionKinds.DecidingMetricOf(candidate),
-            candidate.Evaluations,
-            trained.Evaluations,
-            comparison
-        )
-        {
-            IsUpdate = VersionKinds.IsUpdate(candidate),
-            HasPartialServedTest =
-                VersionKinds.IsUpdate(served) && TaskRegistry.Of(served.Signature).HasOwnUpdates,
-            DiscardsLearning =
-                VersionKinds.LearnedOutsideDataset(served)
-                && !VersionKinds.LearnedOutsideDataset(candidate)
-                && !VersionKinds.IsUpdate(candidate)
-                && candidate.Lineage.Parent != served.Id,
-        };
 
     private async Task<PromotionCheck> ConcludeAsync(
         NoRegressionCheck check,

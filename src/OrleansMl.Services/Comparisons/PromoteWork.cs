@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Rollout;
@@ -28,7 +29,8 @@ public sealed class PromoteWork(
     PromotionReports reports,
     RuleAudit audit,
     TimeProvider time,
-    Lazy<IChangeEffects>? effects = null
+    Lazy<IChangeEffects>? effects = null,
+    IOutcomeRowStore? loops = null
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
 {
     public const string Kind = "promote";
@@ -114,7 +116,11 @@ public sealed class PromoteWork(
         var submitter = await GetSubmitterAsync(work.Id, stop);
         var isAutomatic = IsAutomatic(request, submitter);
         gate.RequireSeen(request.Alias, request.Expected);
-        if (isAutomatic && gate.FindSuspension(request.Alias) is { } suspension)
+        var needsPerson =
+            await LoopReplacements.FindAsync(loops, snapshot, found.Model, request, stop)
+                is { IsProposed: true }
+            && isAutomatic;
+        if (isAutomatic && !needsPerson && gate.FindSuspension(request.Alias) is { } suspension)
             return found with { IsPromoted = false, Reason = suspension };
         if (request.ForwardOnly && there > found.Model.Version)
             return found with
@@ -124,7 +130,7 @@ public sealed class PromoteWork(
             };
         if (request.ForwardOnly && await LaterMoves.FindAsync(model, found, stop) is { } later)
             return found with { IsPromoted = false, Reason = later };
-        if (!gate.MayServe(found.Model.Version, request.Alias))
+        if (needsPerson || !gate.MayServe(found.Model.Version, request.Alias))
             return found with
             {
                 IsPromoted = false,
@@ -213,8 +219,10 @@ public sealed class PromoteWork(
         // The hand-over asks again. Asking now saves the comparison.
         var gate = new ServingGate(model);
         gate.RequireSeen(request.Alias, request.Expected);
+        var replacement = await LoopReplacements.FindAsync(loops, model, id, request, stop);
         if (
-            gate.FindSuspension(request.Alias) is { } suspension
+            replacement is not { IsProposed: true }
+            && gate.FindSuspension(request.Alias) is { } suspension
             && IsAutomatic(request, await GetSubmitterAsync(work.Id, stop))
         )
             return new PromotedVersion
@@ -242,12 +250,13 @@ public sealed class PromoteWork(
 
         var (blocks, change) = await CheckCallersAsync(id, request.Alias, stop);
         var comparisons = new PromotionComparisons(grains, versions.InTask(new(work.Id)));
-        var check = await comparisons.CheckAsync(
-            things,
-            request,
-            rows => work.ReportAsync(rows, unit: "rows"),
-            stop
-        );
+        var check = LoopReplacements.FindCheck(replacement, request)
+            ?? await comparisons.CheckAsync(
+                things,
+                request,
+                rows => work.ReportAsync(rows, unit: "rows"),
+                stop
+            );
         var found = new PromotedVersion
         {
             Model = id,

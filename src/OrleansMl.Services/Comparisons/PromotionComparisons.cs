@@ -62,6 +62,18 @@ internal sealed class PromotionComparisons(IGrainFactory grains, ComparedVersion
                 cancellationToken
             );
             var (deserves, reason) = Promotions.Decide(comparison);
+            if (
+                deserves
+                && request.Dataset is null
+                && comparison.Against is { } against
+                && new StoredScoreCheck(
+                    candidate,
+                    await GetAsync(against, cancellationToken)
+                ).FindIndependentObjection()
+                    is { } objection
+            )
+                return new(IsPassed: false, objection, comparison);
+
             return new(deserves, reason, comparison)
             {
                 Summary = Promotions.Decide(comparison, withMetrics: false).Reason,

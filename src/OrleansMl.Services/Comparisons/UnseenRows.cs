@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Comparisons.Rows;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Projects;
@@ -84,12 +85,6 @@ internal static class UnseenRows
             );
     }
 
-    /// <summary>Returns whether a version has learned its test rows, and it is unknown which of these rows they are.</summary>
-    public static bool MayRepeatLearnedRows(ModelVersionSnapshot model, DatasetManifest rows) =>
-        model.Lineage.Seen is { } seen
-        && TrainedRows.IncludeTestRows(seen)
-        && SeenShards.Of(seen, rows) is null;
-
     /// <summary>Returns a warning if a version may have been trained on all of these rows; otherwise null.</summary>
     public static string? Warn(ModelVersionSnapshot model, DatasetManifest rows)
     {
@@ -102,7 +97,7 @@ internal static class UnseenRows
         )
             return $"{model.Id} forecasts, and was trained on all rows of {trained}, so its scores on those rows are too optimistic. Import the dataset with --time and a test split.";
 
-        if (MayRepeatLearnedRows(model, rows))
+        if (ComparedRows.MayRepeatLearnedRows(model, rows))
             return $"{model.Id} has learned test rows of {trained}, and the dataset was imported again since. If {rows.Id} repeats those rows, the scores of {model.Id} are too optimistic. Append new rows instead.";
 
         return model.Lineage is { Run: null, Config: null }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Serving.Backtests;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -28,6 +29,9 @@ internal sealed partial class DeletionSweep(
     // A silo routes to the former champion until it has loaded the new one, and a task's caller has yet to read its result.
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
+    // A client submits its backtest right after the upload.
+    private static readonly TimeSpan UploadGrace = TimeSpan.FromHours(1);
+
     private readonly KeptResources _kept = new();
 
     public async Task<DeletionResult> SweepAsync(CancellationToken cancellationToken)
@@ -46,6 +50,7 @@ internal sealed partial class DeletionSweep(
                 );
         }
 
+        total = Add(total, await PurgeUploadsAsync(cancellationToken));
         var unusedSince = time.GetUtcNow() - Grace;
         var planned = await expiry.PlanAsync(
             _ => true,
@@ -188,6 +193,47 @@ internal sealed partial class DeletionSweep(
             cancellationToken
         );
     }
+
+    /// <summary>Purges the rows that were uploaded for a backtest which was never submitted, or ended without deleting them.</summary>
+    private async Task<DeletionResult> PurgeUploadsAsync(CancellationToken cancellationToken)
+    {
+        var total = new DeletionResult();
+        var datasets = await planner
+            .BeginScan(cancellationToken)
+            .ListAsync(CatalogKinds.Dataset, DeletionKinds.Dataset);
+        foreach (var (dataset, createdAt, _, _) in datasets)
+        {
+            if (
+                BacktestUploads.IsUpload(dataset.Name)
+                && createdAt + UploadGrace < time.GetUtcNow()
+            )
+                total = Add(
+                    total,
+                    await TryAsync(
+                        dataset,
+                        token => PurgeIfUnusedAsync(dataset, token),
+                        cancellationToken
+                    )
+                );
+        }
+
+        return total;
+    }
+
+    private async Task<DeletionResult> PurgeIfUnusedAsync(
+        ResourceRef upload,
+        CancellationToken cancellationToken
+    ) =>
+        await planner.PlanAsync(upload, planner.BeginScan(cancellationToken)) is { } plan
+        && plan.FindRejection(force: false, projects) is null
+            ? await AuditAsync(
+                "resource.delete",
+                upload,
+                "left over from a backtest",
+                () => commands.DeleteAsync(plan, new() { Purge = true }, Rule, cancellationToken),
+                cancellationToken
+            )
+            : new();
 
     private async Task<DeletionResult> PurgeIfExpiredAsync(
         ResourceRef resource,

@@ -4,6 +4,8 @@ using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Serving.Backtests;
+using OrleansMl.Core.Backtests;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Screening;
@@ -33,6 +35,7 @@ internal sealed partial record StoredTask(
         AnalysisDocument.Kind,
         ScreeningDocument.Kind,
         ScreeningJob.Kind,
+        BacktestDocument.Kind,
         ValidateWork.Kind,
         LabelAnalysisWork.Kind,
         TrialDocument.Kind,
@@ -55,23 +58,48 @@ internal sealed partial record StoredTask(
         var stateMachine = root["course"] ?? root;
         var submittedAt = (DateTimeOffset)stateMachine["submittedAt"]!;
         var inputs =
-            $"{spec["dataset"]} {spec["data"]?["source"]} {spec["featureSources"]} {root["derivation"]?["inputs"]} {spec["document"]}";
-        var source = DatasetVersion()
+            $"{spec["dataset"]} {spec["openRows"]} {spec["data"]?["source"]} {spec["featureSources"]} {root["derivation"]?["inputs"]} {spec["document"]}";
+        var datasets = DatasetVersion()
             .Matches(inputs)
             .Select(match => $"data/{match.Groups["id"]}")
+            .ToList();
+        var source = datasets
             .Append($"topic/{spec["topic"]}")
             .FirstOrDefault(input => attempt.HasRead(input, submittedAt));
+        var hasEnded = (string?)stateMachine["phase"] is "succeeded" or "failed" or "cancelled";
+
+        // Later uploads have skipped the rows.
+        if (
+            hasEnded
+            && (string?)spec["kind"] == BacktestDocument.Kind
+            && submittedAt <= attempt.FirstRequestedAt
+            && MayHaveUploadedValues(root, state.Key, attempt)
+        )
+            source ??= datasets.Find(input => BacktestUploads.IsUpload(input.Split('@')[0]));
 
         return new(
             new(kind, state.Key),
             submittedAt,
-            (string?)stateMachine["phase"] is "succeeded" or "failed" or "cancelled",
+            hasEnded,
             source,
             kind is not DeletionKinds.Task || KindsThatKeepRows.Contains((string?)spec["kind"])
         )
         {
             Destination = spec["writeTo"].Deserialize<ScoringDestination>(ContractsJson.Options),
         };
+    }
+
+    /// <summary>
+    /// A backtest's uploads are purged when it ends, but its files keep the time and label of each row. So it is deleted if the erasure
+    /// would have searched any of their cells.
+    /// </summary>
+    private static bool MayHaveUploadedValues(JsonNode task, string id, ErasureAttempt attempt)
+    {
+        if ((string?)task["result"] is not { } json)
+            return task["files"] is JsonArray { Count: > 0 };
+
+        var result = JsonSerializer.Deserialize<BacktestResult>(json, ContractsJson.Options)!;
+        return attempt.ValuesInRows(id).MayIdentifyRowsOf(result.UploadedColumns);
     }
 
     [GeneratedRegex(

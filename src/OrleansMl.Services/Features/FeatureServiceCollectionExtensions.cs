@@ -33,6 +33,7 @@ public static class FeatureServiceCollectionExtensions
             .AddSingleton<FeatureNotices>()
             .AddSingleton<TopicTables>()
             .AddSingleton<TrainingSets>()
+            .AddSingleton<LearnableRows>()
             .AddSingleton<IInputFeatures, InputFeatures>()
             // Lazy breaks a cycle: predictions look up features, which may themselves be model predictions.
             .AddSingleton(provider => new Lazy<IInputFeatures>(

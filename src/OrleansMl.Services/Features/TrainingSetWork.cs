@@ -236,7 +236,6 @@ public sealed class TrainingSetWork(
         if (document.Time is { } moment)
             FeatureColumns.Date($"{rows.Id}", rows.Schema, moment);
         List<SelectedView> met = [];
-        HashSet<string> names = [.. rows.Schema.Select(column => column.Name)];
         foreach (var selection in document.Features)
         {
             var pinned = pins.Things.Count;
@@ -246,12 +245,10 @@ public sealed class TrainingSetWork(
                     $"time: this setting is required, because the features of {view.Id} change over time. Set it to the timestamp column of {rows.Id}."
                 );
             var columns = FeatureViews.Added(selection, view, rows, document.Time);
-            if (columns.FirstOrDefault(column => !names.Add(column.Name)) is { } twice)
-                throw new InvalidInputException(
-                    $"Column '{twice.Name}' would occur twice in the training set. Set 'prefix' on one of the feature views to make the column names unique."
-                );
             met.Add(new(view, [.. pins.Things.Skip(pinned)], columns));
         }
+
+        FeatureColumns.RequireDistinct(rows.Schema.Concat(met.SelectMany(view => view.Columns)));
         return (rows, met);
     }
 }

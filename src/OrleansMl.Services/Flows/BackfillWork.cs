@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
@@ -29,9 +30,10 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
         {
             if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
                 await Task.WhenAll(
-                    work.Document.Causes.Select(cause =>
-                        AwaitedWork.CancelAsync(grains.GetGrain<IWorkGrain>(cause.Run), time)
-                    )
+                    work.Document.Causes.SelectMany(cause => GetRunIds(work.Document.Run, cause))
+                        .Select(run =>
+                            AwaitedWork.CancelAsync(grains.GetGrain<IWorkGrain>(run), time)
+                        )
                 );
             throw;
         }
@@ -50,42 +52,13 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
         using var turn = new SemaphoreSlim(1);
         await Parallel.ForEachAsync(
             ask.Causes.Where(cause =>
-                !state.Succeeded.Contains(cause.Run) && !state.Failed.ContainsKey(cause.Run)
+                !GetRunIds(ask.Run, cause)
+                    .Any(run => state.Succeeded.Contains(run) || state.Failed.ContainsKey(run))
             ),
             new ParallelOptions { MaxDegreeOfParallelism = ask.Parallel, CancellationToken = stop },
             async (cause, cancel) =>
             {
-                var run = grains.GetGrain<IWorkGrain>(cause.Run);
-                // A run started by its trigger has a different time in its spec.
-                var begun = await GrainRetry.CallAsync(
-                    async () =>
-                        await run.GetAsync(cancel) is var found
-                        && found is { Phase: WorkPhase.Failed }
-                            ? await AwaitedWork.StartAsync(run.ResumeAsync, cancel)
-                            : found,
-                    time,
-                    cancel
-                );
-                var done = await AwaitedWork.DoAsync(
-                    run,
-                    begun?.Spec
-                        ?? new WorkSpec
-                        {
-                            Kind = FlowRunDocument.Kind,
-                            Document = JsonSerializer.Serialize(
-                                ask.Run with
-                                {
-                                    Cause = cause.Cause,
-                                    Due = cause.Due,
-                                },
-                                ContractsJson.Options
-                            ),
-                            SubmittedBy = $"flow/{ask.Run.Flow}",
-                            KeepFor = FlowRunDocument.KeptFor,
-                        },
-                    time,
-                    cancel
-                );
+                var done = await ExecuteAsync(ask.Run, cause, cancel);
                 await turn.WaitAsync(cancel);
                 try
                 {
@@ -93,13 +66,13 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
                         done.Phase is WorkPhase.Succeeded
                             ? state with
                             {
-                                Succeeded = [.. state.Succeeded, cause.Run],
+                                Succeeded = [.. state.Succeeded, done.Id],
                             }
                             : state with
                             {
                                 Failed = new Dictionary<string, string>(state.Failed)
                                 {
-                                    [cause.Run] = done.Error ?? "the run was cancelled",
+                                    [done.Id] = done.Error ?? "the run was cancelled",
                                 },
                             };
                     await work.ReportAsync(
@@ -120,5 +93,64 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
             : throw new InvalidInputException(
                 $"{state.Failed.Count} of {ask.Causes.Count} runs did not succeed. The first unsuccessful one is run {state.Failed.First().Key}. Reason: {state.Failed.First().Value}"
             );
+    }
+
+    private static string[] GetRunIds(FlowRunDocument template, BackfillTrigger cause) =>
+        [cause.Run, GetContinuationId(template, cause)];
+
+    private static string GetContinuationId(FlowRunDocument template, BackfillTrigger cause) =>
+        $"{template.Flow}.{Derivations.HashOf(cause.Run, BackfillDocument.Kind)[..12]}";
+
+    private async Task<WorkSnapshot> ExecuteAsync(
+        FlowRunDocument template,
+        BackfillTrigger cause,
+        CancellationToken cancellationToken
+    )
+    {
+        var document = template with { Cause = cause.Cause, Due = cause.Due, AsOf = cause.Due };
+        var run = grains.GetGrain<IWorkGrain>(cause.Run);
+        var begun = await GrainRetry.CallAsync(
+            () => run.GetAsync(cancellationToken),
+            time,
+            cancellationToken
+        );
+
+        // If it were resumed, a run that its trigger started would read today's data. A new run takes over its finished steps.
+        if (
+            begun is { Phase: WorkPhase.Failed }
+            && JsonSerializer
+                .Deserialize<FlowRunDocument>(begun.Spec.Document, ContractsJson.Options)!
+                .AsOf
+                is null
+        )
+        {
+            document = document with
+            {
+                AsOf = begun.EndedAt ?? cause.Due,
+                Ask = begun.Checkpoint is null ? null : new() { SourceRunId = cause.Run },
+            };
+            run = grains.GetGrain<IWorkGrain>(GetContinuationId(template, cause));
+        }
+
+        begun = await GrainRetry.CallAsync(
+            async () =>
+                await run.GetAsync(cancellationToken) is var found
+                && found is { Phase: WorkPhase.Failed }
+                    ? await AwaitedWork.StartAsync(run.ResumeAsync, cancellationToken)
+                    : found,
+            time,
+            cancellationToken
+        );
+
+        // A run started by its trigger has a different time in its spec.
+        var spec = begun?.Spec
+            ?? new WorkSpec
+            {
+                Kind = FlowRunDocument.Kind,
+                Document = JsonSerializer.Serialize(document, ContractsJson.Options),
+                SubmittedBy = $"flow/{template.Flow}",
+                KeepFor = FlowRunDocument.KeptFor,
+            };
+        return await AwaitedWork.DoAsync(run, spec, time, cancellationToken);
     }
 }

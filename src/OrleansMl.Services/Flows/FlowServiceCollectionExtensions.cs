@@ -11,6 +11,7 @@ public static class FlowServiceCollectionExtensions
     internal static IServiceCollection AddFlowSteps(this IServiceCollection services) =>
         services
             .AddSingleton<FlowSteps>()
+            .AddSingleton<StepDocuments>()
             .AddSingleton<PromotionGatedModels>()
             .AddFlowStep<TrainStep>()
             .AddSingleton<ScoreStep>()

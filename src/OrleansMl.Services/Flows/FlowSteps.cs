@@ -116,8 +116,13 @@ public sealed class FlowSteps(
     public bool RunsCode(FlowPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        return plan.Steps.Any(step => kinds.Find(step.Document.Do) is { Options.RunsCode: true });
+        return plan.Steps.Any(step => RunsCode(step.Document.Do));
     }
+
+    /// <summary>Returns whether a step may reuse an earlier result. Code can read data that its document does not name.</summary>
+    internal bool MayReuse(StepDocument step) => step.Cache ?? !RunsCode(step.Do);
+
+    internal bool RunsCode(string kind) => kinds.Find(kind) is { Options.RunsCode: true };
 
     /// <summary>Lists the resources that a step's document uses.</summary>
     /// <exception cref="InvalidInputException">The document is invalid.</exception>

@@ -17,8 +17,12 @@ namespace OrleansMl.Services.Flows;
 /// and the step, so a resumed run finds the tasks that were already started. Progress is checkpointed periodically rather than after
 /// every step, because looking up a finished step again is cheap.
 /// </summary>
-public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider time)
-    : IWork<FlowRunDocument, FlowRun>
+public sealed class FlowWork(
+    IGrainFactory grains,
+    FlowSteps steps,
+    StepDocuments documents,
+    TimeProvider time
+) : IWork<FlowRunDocument, FlowRun>
 {
     /// <summary>The checkpoint interval grows by one period per this many steps, since larger runs cost more to checkpoint.</summary>
     private const int StepsPerPeriod = 250;
@@ -56,6 +60,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         var baseCall = new StepCall(work.Id, "", $"flow/{work.Document.Flow}")
         {
             Run = work.Id,
+            IsManual = work.Document.Cause == FlowRunDocument.ManualCause,
             IsFirst = work.Attempt == 1,
             FlowHasPromotionStep = PromotionGatedModels.HasPromotionStep(plan),
         };
@@ -83,6 +88,8 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                                     await RunStepAsync(
                                         baseCall,
                                         due,
+                                        token =>
+                                            documents.WriteAsync(work.Document, plan, due, token),
                                         concurrency,
                                         updates.Writer,
                                         stepCancellation.Token
@@ -173,17 +180,20 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             .EndAsync(work.Id, "the run was cancelled", CancellationToken.None);
     }
 
-    /// <summary>For a run that restarts from a given step, loads the steps that it reuses from the earlier run.</summary>
+    /// <summary>For a run that restarts from a given step, or that a backfill continues, loads the steps that it reuses from the earlier run.</summary>
     private async Task<FlowRun?> LoadReusedStepsAsync(
         FlowRunDocument run,
         FlowPlan plan,
         CancellationToken cancellationToken
     )
     {
-        if (run.Ask is not { From: { } from, SourceRunId: { } sourceRunId })
+        if (
+            run.Ask is not { SourceRunId: { } sourceRunId, From: var from }
+            || (from is null && run.AsOf is null)
+        )
             return null;
 
-        var stepsToRerun = plan.From(from);
+        HashSet<string> stepsToRerun = from is null ? [] : [.. plan.From(from)];
         var earlier = await GrainRetry.CallAsync(
             () => grains.GetGrain<IWorkGrain>(sourceRunId).GetAsync(cancellationToken),
             time,
@@ -206,6 +216,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
     private async Task<FlowStep> RunStepAsync(
         StepCall baseCall,
         DueStep due,
+        Func<CancellationToken, Task<string>> writeDocument,
         SemaphoreSlim concurrency,
         ChannelWriter<FlowStep> updates,
         CancellationToken cancellationToken
@@ -241,8 +252,8 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                     var call = baseCall with
                     {
                         Id = id,
-                        Document = due.Step.Document.With?.Write(due.Values.Find) ?? "{}",
-                        MayReuse = due.Step.Document.Cache,
+                        Document = await writeDocument(attemptCancellation.Token),
+                        MayReuse = steps.MayReuse(due.Step.Document),
                     };
                     var result = await steps.RunAsync(
                         due.Step.Document.Do,

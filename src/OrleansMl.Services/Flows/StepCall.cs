@@ -15,6 +15,9 @@ public sealed record StepCall(string Id, string Document, string By)
     /// <summary>Whether the flow has a promotion step.</summary>
     public bool FlowHasPromotionStep { get; init; }
 
+    /// <summary>Whether someone started the flow's run, instead of its schedule or a trigger.</summary>
+    internal bool IsManual { get; init; }
+
     /// <summary>The ID of the flow's run.</summary>
     internal string Run { get; init; } = "";
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Training;
@@ -54,7 +55,8 @@ public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, Ti
         var run = await AwaitedWork.FinishAsync(grains, submitted, time, stop);
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(run?.Error ?? "the training run was cancelled");
-        var evaluation = run.Evaluations.FirstOrDefault(e => e.Split == "test")
+        var evaluation = IndependentScores.Of(run.Evaluations)
+            ?? run.Evaluations.FirstOrDefault(e => e.Split == "test")
             ?? run.Evaluations[^1];
         return new StepResult(
             JsonSerializer.SerializeToElement(

@@ -117,9 +117,7 @@ public static class LineageNodeIds
                 At = version.CreatedAt,
             };
 
-        List<string> inputs = [];
-        if (lineage.Dataset is { } dataset)
-            inputs.Add(Of(dataset));
+        List<string> inputs = [.. lineage.GetDatasets().Select(Of)];
         if (lineage.Parent is { } parent)
             inputs.Add(Of(parent));
         inputs.AddRange((lineage.Encoders ?? []).Select(Of));

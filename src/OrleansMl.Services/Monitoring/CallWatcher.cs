@@ -72,17 +72,16 @@ internal sealed partial class CallWatcher(
             Copy(route, watch, requestId: null, [], [], rejection);
     }
 
-    public Task WaitForCapacityAsync(in InferenceRoute route, InferenceRequest request) =>
+    public ValueTask<bool> WaitForStorageAsync(in InferenceRoute route, InferenceRequest request) =>
         route.Prediction.IsNone
         || route.Call.IsUnmonitored
         || PredictionLog.FindPolicy(route) is null
-            ? Task.CompletedTask
+            ? new(true)
             : predictions.WaitAsync(route, request);
 
     public async Task FlushAsync(string model, CancellationToken cancellationToken)
     {
-        await predictions.FlushAsync(cancellationToken);
-        if (predictions.HasFailed(model))
+        if (!await predictions.TryFlushAsync(model, cancellationToken))
             throw new UnavailableException(
                 $"The predictions of model '{model}' could not be stored for their ground truth. The silo's log has the cause."
             );

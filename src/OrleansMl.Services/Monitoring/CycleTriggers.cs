@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Serving.Retraining;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Decisions;
 using static System.FormattableString;
 
 namespace OrleansMl.Services.Monitoring;
@@ -19,55 +19,64 @@ internal sealed partial class CycleTriggers(
     // How often predictions that mature by time alone are counted during their waiting time.
     private const int ChecksPerWait = 100;
 
-    private readonly ConcurrentDictionary<string, Activity> _active = new();
-    private readonly ConcurrentDictionary<string, (DateTimeOffset At, string? Cycle)> _checked =
-        new();
+    // A cycle that left no trace in the state, as when the database failed, is started again after this time.
+    private static readonly TimeSpan RepeatPeriod = TimeSpan.FromMinutes(10);
 
-    /// <summary>Notes that a model may have more rows to learn, now or after its waiting time.</summary>
+    private readonly ConcurrentDictionary<string, Activity> _active = new();
+    private readonly ConcurrentDictionary<string, Check> _checked = new();
+
+    /// <summary>Notes that a model may have more rows to learn, now or after some time.</summary>
     public void Note(string model, RetrainingPolicy policy) =>
         _active[model] = new(policy, time.GetUtcNow());
 
-    /// <summary>Counts the outcomes that a cycle would collect now, including defaults.</summary>
+    /// <summary>Notes that a cycle has ended or failed, which changes when the next one is due.</summary>
+    public void NoteCycle(string model, RetrainingPolicy policy)
+    {
+        _checked.TryRemove(model, out _);
+        Note(model, policy);
+    }
+
+    /// <summary>Counts the outcomes that have arrived or matured since the last cycle, including defaults.</summary>
     public async Task<long> CountAsync(
         string model,
         RetrainingPolicy policy,
-        long limit,
+        RetrainingState state,
+        int limit,
         CancellationToken cancellationToken
-    )
-    {
-        var before = QualityPolicies.MatureBefore(policy, time.GetUtcNow());
-        var most = (int)Math.Min(limit, IOutcomeRowStore.MaxCounted);
-        var reported = await store!.CountAsync(
+    ) =>
+        await CountAsync(
             model,
-            before,
-            hasOutcome: true,
-            most,
+            DueOutcomes.List(policy, state, time.GetUtcNow()),
+            limit,
             cancellationToken
         );
-        var defaults = policy.DefaultOutcome is null
-            ? 0
-            : await store.CountAsync(model, before, hasOutcome: false, most, cancellationToken);
-        return Math.Min(reported + defaults, most);
-    }
 
-    /// <summary>Returns a name for the cycle that is due, which stays the same until it has collected the outcomes; null if none is due.</summary>
+    /// <summary>Counts the reported outcomes that wait for their predictions to mature, and do not count toward the next cycle.</summary>
+    public async Task<long> CountWaitingAsync(
+        string model,
+        RetrainingPolicy policy,
+        RetrainingState state,
+        CancellationToken cancellationToken
+    ) =>
+        await CountAsync(
+            model,
+            DueOutcomes.ListWaiting(policy, state, time.GetUtcNow()),
+            IOutcomeRowStore.MaxCounted,
+            cancellationToken
+        );
+
+    /// <summary>Returns a name for the cycle that is due, which stays the same until it has collected the outcomes or failed; null if none is due.</summary>
     public async Task<string?> FindDueAsync(
         string model,
         RetrainingPolicy policy,
         CancellationToken cancellationToken
-    )
-    {
-        var state = await store!.GetStateAsync(model, cancellationToken);
-        var needed = Math.Min(
-            state.OneClassOutcomes + state.CountNeeded(policy),
-            IOutcomeRowStore.MaxCounted
+    ) =>
+        await FindDueAsync(
+            model,
+            policy,
+            await store!.GetStateAsync(model, cancellationToken),
+            cancellationToken
         );
-        return
-            state.OneClassOutcomes < needed
-            && await CountAsync(model, policy, needed, cancellationToken) >= needed
-            ? Invariant($"{state.CreatedAt?.ToUnixTimeMilliseconds():x}-{state.Cycles}")
-            : null;
-    }
 
     /// <summary>Notifies the flows of the noted models that are due. If a silo stops first, the next outcome or the flow's schedule does.</summary>
     public async Task NotifyAsync(CancellationToken cancellationToken)
@@ -75,21 +84,23 @@ internal sealed partial class CycleTriggers(
         foreach (var (model, activity) in _active)
         {
             var now = time.GetUtcNow();
-            var wait = activity.Policy.DefaultOutcome is null
-                ? TimeSpan.Zero
-                : QualityPolicies.WaitOf(activity.Policy);
             var last = _checked.GetValueOrDefault(model);
-            if (now - last.At < wait / ChecksPerWait)
+            if (last is not null && now < last.NextAt(activity))
                 continue;
 
             try
             {
-                var cycle = await FindDueAsync(model, activity.Policy, cancellationToken);
-                if (cycle is not null && cycle != last.Cycle)
+                var state = await store!.GetStateAsync(model, cancellationToken);
+                var cycle = await FindDueAsync(model, activity.Policy, state, cancellationToken);
+                if (cycle is not null && cycle != last?.Cycle)
                     await flows.NotifyAsync(Notices.Outcomes(model), cancellationToken);
-                _checked[model] = (now, cycle);
+
+                var lag = state.Collecting.RetryAt is { } retry
+                    ? retry - activity.At
+                    : DueOutcomes.FindLag(activity.Policy, state);
+                _checked[model] = new(now, cycle, lag);
                 if (
-                    now >= activity.At + wait
+                    now >= activity.At + lag
                     && _active.TryRemove(new(model, activity))
                     && cycle is null
                 )
@@ -102,6 +113,42 @@ internal sealed partial class CycleTriggers(
         }
     }
 
+    private async Task<long> CountAsync(
+        string model,
+        IEnumerable<PredictionRange> ranges,
+        int limit,
+        CancellationToken cancellationToken
+    )
+    {
+        var count = 0L;
+        foreach (var range in ranges.TakeWhile(_ => count < limit))
+            count += await store!.CountAsync(model, range, (int)(limit - count), cancellationToken);
+        return count;
+    }
+
+    private async Task<string?> FindDueAsync(
+        string model,
+        RetrainingPolicy policy,
+        RetrainingState state,
+        CancellationToken cancellationToken
+    )
+    {
+        var now = time.GetUtcNow();
+        var needed = Math.Min(state.CountNeeded(policy), IOutcomeRowStore.MaxCounted);
+        var collecting = state.Collecting;
+        var isDue = collecting.RetryAt is { } retry
+            ? now >= retry
+            : await CountAsync(model, policy, state, needed, cancellationToken) >= needed;
+        if (!isDue)
+            return null;
+
+        var name = Invariant($"{state.CreatedAt?.ToUnixTimeMilliseconds():x}-{state.Cycles}");
+        var periods = (long)((now - (collecting.RetryAt ?? collecting.At ?? now)) / RepeatPeriod);
+        return collecting.Failures + periods > 0
+            ? Invariant($"{name}-{collecting.Failures}-{periods}")
+            : name;
+    }
+
     [LoggerMessage(
         LogLevel.Warning,
         "The new outcomes of model {Model} could not be counted for its continuous training; will retry."
@@ -109,4 +156,14 @@ internal sealed partial class CycleTriggers(
     private partial void LogFailed(Exception error, string model);
 
     private sealed record Activity(RetrainingPolicy Policy, DateTimeOffset At);
+
+    /// <param name="Lag">How long after an activity a cycle could become due.</param>
+    private sealed record Check(DateTimeOffset At, string? Cycle, TimeSpan Lag)
+    {
+        // A new outcome counts at once, unless it must wait for the default's time anyway.
+        public DateTimeOffset NextAt(Activity activity) =>
+            activity.At >= At && activity.Policy.DefaultOutcome is null
+                ? At
+                : At + new[] { Lag / ChecksPerWait, RepeatPeriod }.Min();
+    }
 }

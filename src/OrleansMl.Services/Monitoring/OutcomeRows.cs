@@ -6,12 +6,13 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Residency;
+using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>
-/// Joins the outcomes of a model with continuous training. An outcome is acknowledged only once it is stored with its inputs, so its
-/// prediction is first written by whichever silo still holds it. Thread-safe.
+/// Joins outcomes with stored predictions. An outcome is acknowledged only once it is stored with its prediction, so that is first written
+/// by whichever silo still holds it. Thread-safe.
 /// </summary>
 internal sealed class OutcomeRows(
     IQualityStore store,
@@ -20,14 +21,20 @@ internal sealed class OutcomeRows(
     Lazy<PeerReports> peers,
     TimeProvider time,
     IOutcomeRowStore? rows = null,
-    ClusterLinks? links = null
+    ClusterLinks? links = null,
+    ModelSignatures? signatures = null
 )
 {
-    /// <summary>Replaces each outcome's key by its prediction. An outcome whose key is unknown keeps it.</summary>
+    /// <summary>After this long, a prediction has either been written or been lost.</summary>
+    private static readonly TimeSpan WriteGracePeriod = TimeSpan.FromMinutes(1);
+
+    /// <summary>Adds its prediction to each outcome whose key is known, and counts the ambiguous ones.</summary>
     /// <exception cref="InvalidInputException">A key is invalid, or the model has no key.</exception>
+    /// <param name="newestVersion">The model's newest version that is not deleted; 0 if it has none.</param>
     /// <exception cref="UnavailableException">A silo that may have one of the rows did not respond.</exception>
-    public async Task<IReadOnlyList<OutcomeReport>> ResolveKeysAsync(
+    public async Task<(IReadOnlyList<OutcomeReport> Outcomes, int Ambiguous)> ResolveKeysAsync(
         string model,
+        int newestVersion,
         RetrainingPolicy? policy,
         IReadOnlyList<OutcomeReport> outcomes,
         CancellationToken cancellationToken
@@ -37,7 +44,7 @@ internal sealed class OutcomeRows(
             outcomes.Count > FeedbackRules.MaxOutcomes
             || outcomes.All(outcome => outcome is null or { Key: null, Unobservable: false })
         )
-            return outcomes;
+            return (outcomes, 0);
 
         foreach (var (index, outcome) in outcomes.Index())
         {
@@ -47,55 +54,80 @@ internal sealed class OutcomeRows(
                 );
         }
 
-        List<string> keys =
-        [
-            .. outcomes.Select(outcome => outcome?.Key).OfType<string>().Distinct(),
-        ];
-        if (keys.Count == 0)
-            return outcomes;
+        var keyed = outcomes.Index().Where(each => each.Item?.Key is not null).ToList();
+        if (keyed.Count == 0)
+            return (outcomes, 0);
 
-        var found = await rows!.FindByKeyAsync(model, keys, cancellationToken);
-        if (found.Count < keys.Count)
+        // A key that the import pseudonymized was stored as its pseudonym.
+        if (
+            signatures is not null
+            && newestVersion > 0
+            && await signatures.FindProtectionAsync(
+                new(model, newestVersion),
+                policy,
+                cancellationToken
+            )
+                is { } protection
+            && protection.Protects(policy!.Key!)
+        )
+            keyed =
+            [
+                .. keyed.Zip(
+                    protection.Apply(policy.Key!, keyed.Select(each => each.Item.Key)),
+                    (each, key) => (each.Index, each.Item with { Key = key })
+                ),
+            ];
+
+        var matches = await MatchAsync(
+            model,
+            policy!,
+            keyed.ConvertAll(each => new KeyedReport(
+                each.Item.Key!,
+                each.Item.Id,
+                each.Item.Label,
+                each.Item.Actual,
+                each.Item.Correction
+            )),
+            cancellationToken
+        );
+        OutcomeReport[] resolved = [.. outcomes];
+        foreach (var ((index, outcome), match) in keyed.Zip(matches))
         {
-            var isComplete = await StoreEverywhereAsync(model, cancellationToken);
-            found = await rows.FindByKeyAsync(model, keys, cancellationToken);
-            if (!isComplete && found.Count < keys.Count)
-                throw OutcomeMatcher.CreateSilentPeerError(model);
+            if (match is not null)
+                resolved[index] = outcome with
+                {
+                    Prediction = PredictionId.Parse(match.Id),
+                    Row = match.Row,
+                };
         }
 
-        return
-        [
-            .. outcomes.Select(outcome =>
-                outcome?.Key is { } key && found.TryGetValue(key, out var row)
-                    ? outcome with
-                    {
-                        Key = null,
-                        Prediction = PredictionId.Parse(row.Id),
-                        Row = row.Row,
-                    }
-                    : outcome!
-            ),
-        ];
+        return (resolved, matches.Count(match => match is { IsAmbiguous: true }));
     }
 
     /// <summary>Returns a status for each outcome.</summary>
     /// <exception cref="UnavailableException">A silo that may have one of the rows did not respond. A repetition is safe.</exception>
     public async Task<JoinStatus[]> JoinAsync(
         JoinContext context,
-        RetrainingPolicy policy,
+        RetrainingPolicy? policy,
         IReadOnlyList<GroundTruthOutcome> outcomes,
         CancellationToken cancellationToken
     )
     {
+        if (outcomes.Count == 0)
+            return [];
+
         await predictions.StoreAsync(
             context.Model,
-            [.. outcomes.Select(outcome => PredictionId.Parse(outcome.Id))],
+            [
+                .. outcomes
+                    .Where(outcome => outcome.Key is null)
+                    .Select(outcome => PredictionId.Parse(outcome.Id)),
+            ],
             cancellationToken
         );
-        var statuses = new JoinStatus[outcomes.Count];
-        await WriteAsync([.. Enumerable.Range(0, outcomes.Count)]);
+        var statuses = await store.JoinAsync(context, outcomes, cancellationToken);
 
-        var young = time.GetUtcNow() - OutcomeMatcher.WriteGracePeriod;
+        var young = time.GetUtcNow() - WriteGracePeriod;
         List<int> missed =
         [
             .. Enumerable
@@ -107,70 +139,70 @@ internal sealed class OutcomeRows(
         if (missed.Count > 0 && peers.Value.Peers.Any())
         {
             var isComplete = await StoreEverywhereAsync(context.Model, cancellationToken);
-            await WriteAsync(missed);
-            if (!isComplete && missed.Exists(index => statuses[index] is JoinStatus.Unknown))
-                throw OutcomeMatcher.CreateSilentPeerError(context.Model);
-        }
-
-        cycles.Note(context.Model, policy);
-        return statuses;
-
-        async Task WriteAsync(List<int> indexes)
-        {
-            await ApplyAsync(
-                indexes.FindAll(index => !outcomes[index].IsUnobservable),
-                store.JoinAsync
+            var again = await store.JoinAsync(
+                context,
+                missed.ConvertAll(index => outcomes[index]),
+                cancellationToken
             );
-            await ApplyAsync(
-                indexes.FindAll(index =>
-                    outcomes[index].IsUnobservable
-                    || (
-                        statuses[index] is JoinStatus.Repeated
-                        && (outcomes[index].IsCorrection || policy.DefaultOutcome is not null)
-                    )
-                ),
-                rows!.ReviseAsync
-            );
-        }
-
-        async Task ApplyAsync(
-            List<int> indexes,
-            Func<
-                JoinContext,
-                IReadOnlyList<GroundTruthOutcome>,
-                CancellationToken,
-                Task<JoinStatus[]>
-            > write
-        )
-        {
-            if (indexes.Count == 0)
-                return;
-
-            foreach (
-                var (index, status) in indexes.Zip(
-                    await write(
-                        context,
-                        indexes.ConvertAll(index => outcomes[index]),
-                        cancellationToken
-                    )
-                )
-            )
+            foreach (var (index, status) in missed.Zip(again))
                 statuses[index] = status;
+            if (!isComplete && missed.Exists(index => statuses[index] is JoinStatus.Unknown))
+                throw CreateSilentPeerError(context.Model);
         }
+
+        if (policy is not null)
+            cycles.Note(context.Model, policy);
+        return statuses;
     }
 
-    public Task CountUnknownAsync(
+    /// <summary>Adds to the counts in the status of continuous training.</summary>
+    public async Task CountAsync(
         string model,
-        int outcomes,
+        int unknown,
+        int ambiguous,
         CancellationToken cancellationToken
-    ) => rows!.CountUnknownAsync(model, outcomes, cancellationToken);
+    )
+    {
+        if (unknown > 0)
+            await rows!.CountUnknownAsync(model, unknown, cancellationToken);
+        if (ambiguous > 0)
+            await rows!.CountAmbiguousAsync(model, ambiguous, cancellationToken);
+    }
+
+    private static UnavailableException CreateSilentPeerError(string model) =>
+        new(
+            $"A silo that may hold recent predictions of model '{model}' did not respond. Report the outcomes again; none counts twice."
+        )
+        {
+            IsOutage = true,
+        };
+
+    private async Task<KeyMatch?[]> MatchAsync(
+        string model,
+        RetrainingPolicy policy,
+        List<KeyedReport> reports,
+        CancellationToken cancellationToken
+    )
+    {
+        // A stored prediction of a key may not be its latest, unless each one is stored before it is answered.
+        if (policy.Durable is not false && !predictions.IsBehind(model))
+        {
+            var stored = await rows!.FindByKeyAsync(model, reports, cancellationToken);
+            if (!stored.Contains(null))
+                return stored;
+        }
+
+        var isComplete = await StoreEverywhereAsync(model, cancellationToken);
+        var matches = await rows!.FindByKeyAsync(model, reports, cancellationToken);
+        return isComplete || !matches.Contains(null) ? matches : throw CreateSilentPeerError(model);
+    }
 
     /// <summary>Makes every silo store its predictions, and returns whether all did that are not suspended.</summary>
     private async Task<bool> StoreEverywhereAsync(string model, CancellationToken cancellationToken)
     {
         var responses = Task.WhenAll(peers.Value.Peers.Select(StoreOnAsync));
-        var own = await predictions.TryFlushAsync(cancellationToken);
-        return (await responses).All(isDone => isDone) && !own.Contains(model);
+        var own = await predictions.TryFlushAsync(model, cancellationToken);
+        return (await responses).All(isDone => isDone) && own;
 
         async Task<bool> StoreOnAsync(SiloAddress silo)
         {
@@ -200,8 +232,8 @@ internal sealed class OutcomeRows(
                 $".key: model '{model}' stores no key. Name the requests' column with 'oml model retrain {model} --continuous --key COLUMN'.",
             { Prediction.IsNone: false } or { Row: not 0 } =>
                 ": expected either 'key', or 'prediction' with its 'row', not both.",
-            { Key: var key } when !KeptColumns.IsKey(key) =>
-                $".key: expected 1 to {KeptColumns.MaxKeyLength} characters without NUL (U+0000), got a string of {key.Length} characters.",
+            { Key: var key } when KeptColumns.FindKeyProblem(key) is { } problem =>
+                $".key: {problem}",
             _ => null,
         };
 }

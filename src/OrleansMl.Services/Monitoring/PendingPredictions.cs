@@ -9,12 +9,11 @@ namespace OrleansMl.Services.Monitoring;
 /// </summary>
 internal sealed class PendingPredictions
 {
-    private readonly ConcurrentDictionary<(string Model, PredictionId Id), int> _rows = new();
+    private readonly ConcurrentDictionary<(string Model, PredictionId Id), bool> _requests = new();
 
-    public void Add(string model, PredictionId id, int rows) => _rows[(model, id)] = rows;
+    public void Add(string model, PredictionId id) => _requests[(model, id)] = true;
 
-    public void Remove(string model, PredictionId id) => _rows.TryRemove((model, id), out _);
+    public void Remove(string model, PredictionId id) => _requests.TryRemove((model, id), out _);
 
-    /// <summary>Returns a request's number of rows; 0 if it is not pending.</summary>
-    public int CountRows(string model, PredictionId id) => _rows.GetValueOrDefault((model, id));
+    public bool Contains(string model, PredictionId id) => _requests.ContainsKey((model, id));
 }

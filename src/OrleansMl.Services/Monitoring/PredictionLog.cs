@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Training.Evaluators;
@@ -21,7 +22,8 @@ namespace OrleansMl.Services.Monitoring;
 
 /// <summary>
 /// Logs predictions that have a traffic policy and quality monitoring, for joining with ground truth later. The hot path copies outputs into a
-/// queue that <see cref="PredictionBacklog"/> bounds. Unwritten entries are lost if the silo crashes. Thread-safe.
+/// queue that <see cref="PredictionBacklog"/> bounds. Unwritten entries are lost if the silo crashes, so with continuous training, a caller
+/// waits for its own. Thread-safe.
 /// </summary>
 internal sealed partial class PredictionLog(
     IQualityStore store,
@@ -29,7 +31,6 @@ internal sealed partial class PredictionLog(
     PredictionLosses losses,
     QualityReader qualities,
     Lazy<SeriesHistories> histories,
-    IGrainFactory grains,
     IOptions<WatchOptions> options,
     TimeProvider time,
     ILogger<PredictionLog> logger,
@@ -42,15 +43,11 @@ internal sealed partial class PredictionLog(
     private const int BatchRows = 2_000;
     private static readonly TimeSpan WarningPeriod = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentQueue<Waiting> _queue = new();
+    private readonly ConcurrentDictionary<string, PredictionQueue> _queues = new();
     private readonly PredictionBacklog _backlog = new(options.Value, time);
     private readonly PredictionRetention _retention = new(store, outcomeRows, time, logger);
     private readonly Channel<bool> _flushRequests = Channel.CreateBounded<bool>(1);
-    private readonly SemaphoreSlim _flushing = new(1, 1);
-
-    // The predictions that have left the queue and are not yet stored, by model.
-    private readonly Dictionary<string, List<Waiting>> _taken = [];
-    private volatile HashSet<string> _failed = [];
+    private readonly CancellationTokenSource _disposed = new();
 
     /// <summary>Returns how a call's predictions are stored; null if they are not, as after the end of a canary that was their only use.</summary>
     public static QualityPolicy? FindPolicy(in InferenceRoute route) =>
@@ -85,11 +82,12 @@ internal sealed partial class PredictionLog(
             (context?.Bytes ?? 0)
             + TensorCopy.SizeOf(outputs)
             + (retraining is null ? 0 : TensorCopy.SizeOf(request.Inputs));
-        if (
-            !route.AwaitsStorage
-            && retraining is not { Durable: true }
-            && !_backlog.Admits(request, bytes)
-        )
+        // Callers that wait for their own predictions bound the queue themselves.
+        var queue = QueueOf(route.Version.Name);
+        var waits =
+            route.AwaitsStorage
+            || (retraining is not null && (retraining.Durable ?? !queue.IsBehind));
+        if (!waits && !_backlog.Admits(request, bytes))
         {
             losses.AddOverflow(route.Version.Name);
             return;
@@ -97,9 +95,9 @@ internal sealed partial class PredictionLog(
 
         var rows = (int)Math.Max(1, outputs[0].Shape[0]);
         _backlog.Add(bytes);
-        pending.Add(route.Version.Name, route.Prediction, rows);
-        _queue.Enqueue(
-            new Waiting(
+        pending.Add(route.Version.Name, route.Prediction);
+        queue.Add(
+            new(
                 route.Prediction,
                 route.Version,
                 route.Call.Reference,
@@ -116,15 +114,21 @@ internal sealed partial class PredictionLog(
                     : new(route.Call, TensorCopy.Of(request.Inputs), retraining),
             }
         );
-        if (_backlog.NeedsFlush && _failed.Count == 0)
+        if (_backlog.NeedsFlush && !queue.IsBehind)
             _flushRequests.Writer.TryWrite(true);
     }
 
-    /// <inheritdoc cref="IInferenceObserver.WaitForCapacityAsync"/>
-    public Task WaitAsync(in InferenceRoute route, InferenceRequest request) =>
-        QualityPolicies.RetrainingOf(route.Snapshot.Serving.Policy) is { Durable: true }
-            ? StoreAsync(route.Version.Name, [route.Prediction], CancellationToken.None)
-            : _backlog.WaitForCapacityAsync(request);
+    /// <inheritdoc cref="IInferenceObserver.WaitForStorageAsync"/>
+    public ValueTask<bool> WaitAsync(in InferenceRoute route, InferenceRequest request) =>
+        WaitAsync(
+            route.Version.Name,
+            route.Prediction,
+            !route.AwaitsStorage
+            && QualityPolicies.RetrainingOf(route.Snapshot.Serving.Policy) is { } retraining
+                ? retraining.Durable
+                : false,
+            request
+        );
 
     /// <summary>Returns once this silo holds none of these predictions in memory alone. Concurrent callers share a write.</summary>
     /// <exception cref="UnavailableException">They could not be stored.</exception>
@@ -134,9 +138,7 @@ internal sealed partial class PredictionLog(
         CancellationToken cancellationToken
     )
     {
-        if (IsPending())
-            await FlushAsync(IsPending, cancellationToken);
-        if (IsPending())
+        if (IsPending() && !await TryFlushAsync(model, cancellationToken) && IsPending())
             throw new UnavailableException(
                 $"A prediction of model '{model}' could not be stored. The silo's log has the cause."
             )
@@ -144,7 +146,7 @@ internal sealed partial class PredictionLog(
                 IsOutage = true,
             };
 
-        bool IsPending() => ids.Any(id => pending.CountRows(model, id) > 0);
+        bool IsPending() => ids.Any(id => pending.Contains(model, id));
     }
 
     /// <summary>Writes and deletes predictions until the silo stops.</summary>
@@ -164,60 +166,96 @@ internal sealed partial class PredictionLog(
     }
 
     /// <summary>Writes queued predictions. A write that fails temporarily is kept for the next flush.</summary>
-    public Task FlushAsync(CancellationToken cancellationToken) =>
-        FlushAsync(isNeeded: () => true, cancellationToken);
+    public Task FlushAsync(CancellationToken cancellationToken) => TryFlushAsync(cancellationToken);
 
     /// <summary>Writes queued predictions, and returns the models whose predictions are left unwritten.</summary>
     public async Task<string[]> TryFlushAsync(CancellationToken cancellationToken)
     {
-        await FlushAsync(cancellationToken);
-        return [.. _failed];
+        var flushes = _queues
+            .Select(queue => (Model: queue.Key, IsStored: queue.Value.FlushAsync()))
+            .ToList();
+        var results = await Task.WhenAll(flushes.Select(flush => flush.IsStored))
+            .WaitAsync(cancellationToken);
+        return [.. flushes.Where((_, index) => !results[index]).Select(flush => flush.Model)];
     }
 
-    /// <summary>Checks whether the last flush left predictions of a model unwritten.</summary>
-    public bool HasFailed(string model) => _failed.Contains(model);
-
-    public void Dispose() => _flushing.Dispose();
-
-    private async Task FlushAsync(Func<bool> isNeeded, CancellationToken cancellationToken)
+    /// <summary>Writes a model's queued predictions, and returns whether all are stored.</summary>
+    /// <exception cref="UnavailableException">An outage has used up the request's time. The write continues.</exception>
+    public async Task<bool> TryFlushAsync(string model, CancellationToken cancellationToken)
     {
-        await _flushing.WaitAsync(cancellationToken);
+        if (!_queues.TryGetValue(model, out var queue))
+            return true;
+
+        var flush = queue.FlushAsync().WaitAsync(cancellationToken);
+        await OutageDeadline.LimitAsync(flush);
+        return await flush;
+    }
+
+    /// <inheritdoc cref="PredictionQueue.IsBehind"/>
+    public bool IsBehind(string model) => _queues.GetValueOrDefault(model)?.IsBehind is true;
+
+    // The source stays usable, because a writer may still read its token.
+    public void Dispose() => _disposed.Cancel();
+
+    private PredictionQueue QueueOf(string model) =>
+        _queues.GetOrAdd(
+            model,
+            static (name, log) => new(predictions => log.WriteQueuedAsync(name, predictions)),
+            this
+        );
+
+    private async ValueTask<bool> WaitAsync(
+        string model,
+        PredictionId id,
+        bool? isDurable,
+        InferenceRequest request
+    )
+    {
+        if (isDurable is true)
+        {
+            await StoreAsync(model, [id], CancellationToken.None);
+            return true;
+        }
+
+        if (isDurable is false)
+        {
+            await _backlog.WaitForCapacityAsync(request);
+            return true;
+        }
+
+        // Once one caller has waited in vain, the others do not, until a write succeeds.
+        var queue = QueueOf(model);
+        if (!queue.IsBehind)
+        {
+            var flush = queue.FlushAsync();
+            await (
+                (Task)flush.WaitAsync(options.Value.MaxStorageWait, time, CancellationToken.None)
+            ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!pending.Contains(model, id))
+                return true;
+
+            queue.MarkBehind();
+            _backlog.MarkStalled();
+        }
+
+        losses.AddUnstored(model);
+        return false;
+    }
+
+    private async Task WriteQueuedAsync(string model, List<QueuedPrediction> predictions)
+    {
         try
         {
-            if (!isNeeded())
+            await FlushAsync(model, predictions, _disposed.Token);
+        }
+        catch (Exception error)
+        {
+            _backlog.MarkStalled();
+            if (_disposed.IsCancellationRequested)
                 return;
 
-            for (var left = _queue.Count; left > 0 && _queue.TryDequeue(out var waiting); left--)
-            {
-                if (!_taken.TryGetValue(waiting.Version.Name, out var same))
-                {
-                    same = [];
-                    _taken[waiting.Version.Name] = same;
-                }
-                same.Add(waiting);
-            }
-
-            foreach (var (model, predictions) in _taken)
-            {
-                try
-                {
-                    await FlushAsync(model, predictions, cancellationToken);
-                    _taken.Remove(model);
-                }
-                catch (Exception error) when (!cancellationToken.IsCancellationRequested)
-                {
-                    LogFailed(error, model);
-                    losses.NoteFailure(error);
-                }
-            }
-
-            _failed = [.. _taken.Keys];
-            if (_taken.Count > 0)
-                _backlog.MarkStalled();
-        }
-        finally
-        {
-            _flushing.Release();
+            LogFailed(error, model);
+            losses.NoteFailure(error);
         }
     }
 
@@ -240,7 +278,7 @@ internal sealed partial class PredictionLog(
     /// <summary>Writes a model's predictions in batches, and removes each batch from the list once it is stored.</summary>
     private async Task FlushAsync(
         string model,
-        List<Waiting> predictions,
+        List<QueuedPrediction> predictions,
         CancellationToken cancellationToken
     )
     {
@@ -268,7 +306,7 @@ internal sealed partial class PredictionLog(
     /// <summary>Halves a batch that cannot be written until the request at fault is alone, and drops only that one.</summary>
     private async Task WriteOrDropAsync(
         string model,
-        List<Waiting> batch,
+        List<QueuedPrediction> batch,
         CancellationToken cancellationToken
     )
     {
@@ -295,7 +333,7 @@ internal sealed partial class PredictionLog(
 
     private async Task WriteAsync(
         string model,
-        List<Waiting> predictions,
+        List<QueuedPrediction> predictions,
         CancellationToken cancellationToken
     )
     {
@@ -351,20 +389,10 @@ internal sealed partial class PredictionLog(
             return;
 
         // A retry after an unconfirmed commit skips the existing rows.
-        var window = new QualityPeriod(
-            QualityClock.Begin(policy, time.GetUtcNow()),
-            policy.WindowSeconds
-        );
-        var joined = await store.AddAsync(
-            new JoinContext(model, window, evaluators),
-            rows,
-            cancellationToken
-        );
+        await store.AddAsync(model, policy.WindowSeconds, rows, cancellationToken);
         _retention.Count(model, newest, rows.Count);
         if (QualityPolicies.RetrainingOf(newest) is { DefaultOutcome: not null } retraining)
             cycles.Note(model, retraining);
-        if (joined > 0)
-            await grains.GetGrain<IModelWatchGrain>(model).OutcomesAsync(cancellationToken);
     }
 
     [LoggerMessage(
@@ -378,19 +406,4 @@ internal sealed partial class PredictionLog(
         "Predictions of model {Model} are not stored for joining with ground truth: {Error}"
     )]
     private partial void LogGone(string error, string model);
-
-    private sealed record Waiting(
-        PredictionId Id,
-        ModelVersionId Version,
-        string Reference,
-        ServingPolicySnapshot Serving,
-        ModelSnapshot Model,
-        ForecastContext? Context,
-        TensorCopy Outputs,
-        int Rows,
-        long Bytes
-    )
-    {
-        public ServedRequest? Served { get; init; }
-    }
 }

@@ -12,6 +12,7 @@ internal sealed partial class PredictionLosses(TimeProvider time, ILogger<Predic
     private readonly ConcurrentDictionary<string, long> _overflows = new();
     private readonly ConcurrentDictionary<string, (long Count, Exception Error)> _unwritable =
         new();
+    private readonly ConcurrentDictionary<string, long> _unstored = new();
     private volatile Failure? _latest;
 
     /// <summary>Describes a recent prediction that could not be written; null if there was none.</summary>
@@ -25,6 +26,13 @@ internal sealed partial class PredictionLosses(TimeProvider time, ILogger<Predic
     {
         WatchTelemetry.Dropped.Add(1, GrainTelemetry.Tag("reason", "predictions"));
         _overflows.AddOrUpdate(model, 1, (_, count) => count + 1);
+    }
+
+    /// <summary>Counts a prediction that should have been stored before its response, and was not.</summary>
+    public void AddUnstored(string model)
+    {
+        WatchTelemetry.Unstored.Add(1);
+        _unstored.AddOrUpdate(model, 1, (_, count) => count + 1);
     }
 
     /// <summary>Counts a prediction that failed even when it was written alone.</summary>
@@ -51,6 +59,12 @@ internal sealed partial class PredictionLosses(TimeProvider time, ILogger<Predic
                 LogOverflow(count, model);
         }
 
+        foreach (var model in _unstored.Keys)
+        {
+            if (_unstored.TryRemove(model, out var count))
+                LogUnstored(count, model);
+        }
+
         foreach (var model in _unwritable.Keys)
         {
             if (_unwritable.TryRemove(model, out var lost))
@@ -70,6 +84,12 @@ internal sealed partial class PredictionLosses(TimeProvider time, ILogger<Predic
         "{Count} predictions of model {Model} could not be stored and were dropped, so their ground truth cannot be joined."
     )]
     private partial void LogUnwritable(Exception error, long count, string model);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "{Count} predictions of model {Model} were answered before they were stored, because the database is unavailable or too slow. A crash of this silo would lose them."
+    )]
+    private partial void LogUnstored(long count, string model);
 
     private sealed record Failure(long At);
 }

@@ -14,14 +14,15 @@ internal sealed partial class PredictionRetention(
     ILogger logger
 )
 {
-    // At high rates, the rows of a whole period would be too many for one transaction.
+    // At high rates, a whole period would exceed the number to keep by far.
     private const int RowsPerCleanup = 200_000;
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
-    private readonly Dictionary<string, (DateTimeOffset At, int RowsSince)> _cleanups = [];
+    private readonly ConcurrentDictionary<string, (DateTimeOffset At, int RowsSince)> _cleanups =
+        new();
     private readonly ConcurrentDictionary<string, ServingPolicy> _due = new();
 
-    /// <summary>Counts stored rows, and schedules a cleanup if one is due. Only one writer may call it at a time.</summary>
+    /// <summary>Counts stored rows, and schedules a cleanup if one is due. A model has one writer at a time.</summary>
     public void Count(string model, ServingPolicy policy, int rows)
     {
         var now = time.GetUtcNow();
@@ -45,14 +46,22 @@ internal sealed partial class PredictionRetention(
             var now = time.GetUtcNow();
             try
             {
-                var expired = now - QualityPolicies.FeedbackPeriodOf(policy);
+                var expired = now - QualityPolicies.GroundTruthPeriodOf(policy);
 
                 // A prediction that is to get a default outcome stays until a cycle has given it one.
                 if (
                     outcomeRows is not null
                     && policy.Retraining is { IsStopped: true } or { DefaultOutcome: null }
                 )
-                    await outcomeRows.ForgetUnreportedAsync(model, expired, cancellationToken);
+                {
+                    var state = await outcomeRows.GetStateAsync(model, cancellationToken);
+                    await outcomeRows.ForgetUnreportedAsync(
+                        model,
+                        policy.Retraining.IsStopped ? expired : state.Collecting.KeepYoung(expired),
+                        cancellationToken
+                    );
+                }
+
                 await store.ForgetAsync(
                     model,
                     expired,

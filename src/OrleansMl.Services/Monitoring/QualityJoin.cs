@@ -12,9 +12,7 @@ namespace OrleansMl.Services.Monitoring;
 
 /// <summary>Joins ground truth with logged predictions.</summary>
 internal sealed partial class QualityJoin(
-    OutcomeMatcher matcher,
     OutcomeRows rows,
-    IQualityStore store,
     QualityReader reader,
     PredictionIdSigner signer,
     IGrainFactory grains,
@@ -23,7 +21,7 @@ internal sealed partial class QualityJoin(
 )
 {
     private const string WithoutInputs =
-        "Predictions from while continuous training was off have no stored inputs. Their outcomes count for the quality, but become no rows.";
+        "Some predictions were made while continuous training was off, or it has left them out. Their outcomes count for the quality, but become no rows.";
 
     /// <summary>Joins outcomes with their predictions. Returns null if there are none, or if the model stores no predictions.</summary>
     /// <param name="isRequired">Whether an outcome has only ground truth, so that it is an error if the model cannot use any.</param>
@@ -63,20 +61,18 @@ internal sealed partial class QualityJoin(
         if (quality is null || outcomes.Count == 0)
             return null;
 
-        // Checked before the join, because an outcome that precedes its prediction is reported as joined.
         var problems = outcomes.Select(FindProblem).ToList();
+        var now = time.GetUtcNow();
         var usable = outcomes
             .Where(
                 (outcome, index) =>
                     problems[index] is null
                     && (quality.Sample >= 1 || CallSampling.Draw(outcome.Id) < quality.Sample)
             )
+            .Select(outcome => outcome.IsUnobservable ? outcome : outcome with { KnownAt = now })
             .ToList();
 
-        var window = new QualityPeriod(
-            QualityClock.Begin(quality, time.GetUtcNow()),
-            quality.WindowSeconds
-        );
+        var window = new QualityPeriod(QualityClock.Begin(quality, now), quality.WindowSeconds);
         var context = new JoinContext(
             model,
             window,
@@ -85,34 +81,18 @@ internal sealed partial class QualityJoin(
         {
             ExpectsInputs = retraining is { IsStopped: false },
         };
-        var statuses = retraining is null
-            ? await matcher.JoinAsync(context, usable, cancellationToken)
-            : await rows.JoinAsync(context, retraining, usable, cancellationToken);
-        List<GroundTruthOutcome> corrections =
-        [
-            .. usable.Where(
-                (outcome, index) =>
-                    retraining is null
-                    && outcome.IsCorrection
-                    && statuses[index] is JoinStatus.Repeated
-            ),
-        ];
-        var replaced =
-            corrections.Count == 0
-                ? 0
-                : await store.CorrectAsync(context, corrections, cancellationToken);
+        var statuses = await rows.JoinAsync(context, retraining, usable, cancellationToken);
         return new JoinResult
         {
             Joined = statuses.Count(status => status is JoinStatus.Joined),
-            Repeated = statuses.Count(status => status is JoinStatus.Repeated) - replaced,
-            Corrected = statuses.Count(status => status is JoinStatus.Corrected) + replaced,
+            Repeated = statuses.Count(status => status is JoinStatus.Repeated),
+            Corrected = statuses.Count(status => status is JoinStatus.Corrected),
             Unknown =
                 outcomes.Count
                 - statuses.Count(status =>
                     status is not (JoinStatus.Unknown or JoinStatus.WithoutInputs)
                 ),
             Warning = problems.Find(problem => problem is not null)
-                ?? TableQueries.FindScattered(usable, IsSigned)
                 ?? (statuses.Contains(JoinStatus.WithoutInputs) ? WithoutInputs : null),
         };
 

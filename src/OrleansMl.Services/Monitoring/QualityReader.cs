@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;
@@ -12,7 +13,11 @@ using OrleansMl.Core.Training.Evaluators;
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>Reads stored quality statistics together with their versions' evaluators. Deleted versions are left out. Thread-safe.</summary>
-internal sealed class QualityReader(IQualityStore store, IModelSource models) : IDatabaseCache
+internal sealed class QualityReader(
+    IQualityStore store,
+    IModelSource models,
+    IOutcomeRowStore? loops = null
+) : IDatabaseCache
 {
     private const int MaxCached = 256;
     private readonly ConcurrentDictionary<ModelVersionId, LiveTask> _tasks = new();
@@ -101,6 +106,29 @@ internal sealed class QualityReader(IQualityStore store, IModelSource models) : 
                 }
             );
         return (tasks.Count == 0 ? [] : [.. merged], tasks);
+    }
+
+    /// <summary>Returns the time from which the outcomes that have arrived are a selection; null without continuous training, which estimates it.</summary>
+    public async Task<DateTimeOffset?> FindMatureBeforeAsync(
+        string model,
+        ServingPolicy serving,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            loops is null
+            || QualityPolicies.RetrainingOf(serving) is null
+            || (await loops.GetStateAsync(model, cancellationToken)).Delays is not { } delays
+        )
+            return null;
+
+        // The last cycle knew nothing of the predictions since.
+        return
+            delays is { IsDependent: true, MatureAge: { } horizon }
+            && now - horizon < delays.MatureBefore
+            ? now - horizon
+            : delays.MatureBefore;
     }
 
     public async Task<Dictionary<int, TaskEvaluator>> FindEvaluatorsAsync(

@@ -35,14 +35,15 @@ public sealed class WatchOptions
 
     /// <summary>
     /// How often a silo saves recent predictions, so that they can be matched with ground truth later. This applies only to models with
-    /// quality monitoring. Ground truth that arrives early is kept until its prediction is saved. Default 1 s.
+    /// quality monitoring. Early ground truth makes it save them at once. Default 1 s.
     /// </summary>
     [Range(0.01, 3_600)]
     public TimeSpan PredictionPeriod { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a call may wait for the database once <c>QueuedCalls</c> predictions are unsaved. If the database fails or takes longer,
-    /// calls stop waiting, and their predictions are dropped with a warning. Zero means that no call waits. Default 1 s.
+    /// How long a call may wait for the database: with continuous training for its own prediction, and otherwise once <c>QueuedCalls</c>
+    /// predictions are unsaved. If the database fails or takes longer, calls stop waiting, and predictions beyond that number are dropped
+    /// with a warning. Zero means that no call waits. Default 1 s.
     /// </summary>
     [Range(0, 60)]
     public TimeSpan MaxStorageWait { get; set; } = TimeSpan.FromSeconds(1);

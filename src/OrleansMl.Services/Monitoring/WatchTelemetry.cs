@@ -17,6 +17,12 @@ internal static class WatchTelemetry
             description: "Request copies dropped by monitoring, by reason: queue, loading, versions, payloads, predictions, unwritable"
         );
 
+    public static Counter<long> Unstored { get; } =
+        Meter.CreateCounter<long>(
+            "oml.watch.unstored",
+            description: "Predictions of continuous training that were answered before they were stored"
+        );
+
     public static Counter<long> Outliers { get; } =
         Meter.CreateCounter<long>("oml.watch.outliers", description: "Rows that were outliers");
 

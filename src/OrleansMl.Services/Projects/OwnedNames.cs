@@ -14,8 +14,7 @@ internal static class OwnedNames
         {
             ResourceKind.Dataset =>
             [
-                RetrainingNames.HeldDataset(model),
-                RetrainingNames.Dataset(model),
+                .. RetrainingNames.Datasets(model),
                 ResourceUses.RequestLogOf(model),
                 TrainingConfig.JoinedDatasetOf(model),
             ],

@@ -12,6 +12,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Comparisons.Forecasts;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
@@ -91,21 +92,21 @@ internal sealed partial class ReportBuilder(
         foreach (var note in data.Notes)
             general.AddNote(note);
 
-        await ReviewDataAsync(
-            subject,
-            data.Mapping.Columns.Select(column => column.Name).Append(data.Target.Truth.Name),
-            general,
-            stop
-        );
+        await ReviewDataAsync(subject, general, stop);
         using var images = await loader.OpenImagesAsync(
             subject,
             [data.Evaluated, data.Training],
             stop
         );
         using var session = await ScoringCalls.OffPoolAsync(
-            () => runtime.Load(onnx.Path, version.Signature),
+            () =>
+                data.Selection.Judged is { } judged
+                    ? runtime.Load(judged, version.Signature)
+                    : runtime.Load(onnx.Path, version.Signature),
             stop
         );
+        if (data.Selection.Judged is { Model: var model })
+            context = context with { OpenOnnx = () => new MemoryStream(model.ToArray()) };
         context = await ScoringCalls.OffPoolAsync(
             () => new ReportScoring(data, general, time).Complete(context, session, images),
             stop
@@ -145,8 +146,7 @@ internal sealed partial class ReportBuilder(
         if (selection.Note is { } note)
             general.AddNote(note);
         RowFindings.AddSelection(general, selection, rows.Count);
-        var read = subject.Version.Signature.Inputs.Select(input => input.Column ?? input.Name);
-        await ReviewDataAsync(subject, read.Union(context.Task.Unsliced), general, context.Stop);
+        await ReviewDataAsync(subject, general, context.Stop);
 
         return await WriteAsync(context, general, obstacle: null, progress) with
         {
@@ -160,7 +160,6 @@ internal sealed partial class ReportBuilder(
 
     private async Task ReviewDataAsync(
         ReportSubject subject,
-        IEnumerable<string> columns,
         SectionWriter general,
         CancellationToken stop
     )
@@ -173,23 +172,6 @@ internal sealed partial class ReportBuilder(
                 blocked,
                 $"{dataset.Id}",
                 "Run the report on a dataset version that is not blocked (--data)."
-            );
-
-        var units = await TrainingDatasets.CompareUnitsAsync(
-            grains,
-            artifacts,
-            subject.Version,
-            dataset,
-            columns,
-            stop
-        );
-        foreach (var difference in units)
-            general.AddFinding(
-                FindingSeverity.Warning,
-                "unit_mismatch",
-                $"In {dataset.Id}, {difference}.",
-                "1 column",
-                "Convert the values to the unit of the training data, and import them again."
             );
     }
 

@@ -8,6 +8,8 @@ using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Validation;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 
@@ -44,7 +46,8 @@ internal sealed class ReportDataLoader(
         var version = subject.Version;
         var dataset = subject.Dataset!;
         var target = ReportTarget.Of(version, dataset, request.Label);
-        var selection = RowSelection.Of(version, dataset, request.Split, subject.Originals);
+        var judged = await JudgedModels.ReadAsync(artifacts, version, stop);
+        var selection = RowSelection.Of(version, dataset, request.Split, subject.Originals, judged);
         var reader = new OutputReader(version, target);
         using var inputs = await MatchAsync(version, dataset, target.Truth.Name, stop);
 
@@ -69,15 +72,23 @@ internal sealed class ReportDataLoader(
             new(dataset, selection.Split, limit, request.Seed, weakLabels)
             {
                 Learned = selection.Learned,
+                Only = selection.HeldOut,
             },
         ];
         if (selection.HasTraining && subject.Training is null)
             samples.Add(new(dataset, "train", limit, request.Seed));
 
         // Every version gets a short report, so its cost must not grow with the dataset.
-        var fraction = request.Full ? 1 : samples.Max(sample => sample.NeededFraction);
-        samples.ForEach(sample => sample.ReadFraction = fraction);
-        await ReadAsync(dataset, inputs, others, samples, stop);
+        foreach (var pass in samples.GroupBy(sample => sample.Only))
+        {
+            var fraction =
+                request.Full || pass.Key is not null
+                    ? 1
+                    : pass.Max(sample => sample.NeededFraction);
+            foreach (var sample in pass)
+                sample.ReadFraction = fraction;
+            await ReadAsync(dataset, inputs, others, [.. pass], stop);
+        }
 
         if (subject.Training is { } training)
         {
@@ -104,6 +115,10 @@ internal sealed class ReportDataLoader(
             stop
         );
         var unlabeled = samples[0].RowNumbers.Count - rows[0].Count;
+        var implausible =
+            reader.IsClassification || ImplausibleLabels.AreKeptBy(version)
+                ? null
+                : RemoveImplausible(target.Truth.Name, rows);
         var unexpected = UnexpectedLabels.Remove(reader, rows);
         string?[] notes =
         [
@@ -116,6 +131,7 @@ internal sealed class ReportDataLoader(
             unlabeled > 0
                 ? $"{unlabeled:N0} rows without a value in '{target.Truth.Name}' were left out."
                 : null,
+            implausible?.Note,
             DescribeOmitted(omitted),
             target.Others.Count > 0
                 ? $"The report describes the target '{target.Output}'. Use --label to choose one of the model's other targets: {string.Join(", ", target.Others)}."
@@ -204,6 +220,26 @@ internal sealed class ReportDataLoader(
             : await signatures.OfRowsAsync(version.Id, source, stop);
     }
 
+    private static ImplausibleLabels? RemoveImplausible(string target, List<ReportRows> samples)
+    {
+        var labels = ImplausibleLabels.Find(target, samples.Sum(rows => rows.Count), () =>
+            samples.SelectMany(rows => rows.Targets)
+        );
+        for (var i = 0; labels is not null && i < samples.Count; i++)
+        {
+            var rows = samples[i];
+            int[] kept =
+            [
+                .. Enumerable
+                    .Range(0, rows.Count)
+                    .Where(row => !labels.Range.Excludes(rows.Targets[row])),
+            ];
+            if (kept.Length < rows.Count)
+                samples[i] = rows.Take(kept);
+        }
+        return labels;
+    }
+
     private static int LimitOf(List<DatasetColumn> schema, ReportDocument request)
     {
         var (maxRows, maxValues) = request.Full ? FullLimit : ShortLimit;
@@ -279,11 +315,13 @@ internal sealed class ReportDataLoader(
         [
             .. (inputs?.Columns ?? []).Concat(others).DistinctBy(column => column.Name),
         ];
-        foreach (
-            var (_, shard, skip, take, position) in dataset.Shards.SampleBlocks(
-                samples[0].ReadFraction
-            )
-        )
+        var blocks = samples[0].Only is { } only
+            ? dataset
+                .Shards.GetRanges()
+                .SelectMany(range => range.Cut(ShardRuns.BlockRows))
+                .Where(block => only.ContainsAny(block.Position, block.Rows))
+            : dataset.Shards.SampleBlocks(samples[0].ReadFraction);
+        foreach (var (_, shard, skip, take, position) in blocks)
         {
             var first = position;
             using var file = await artifacts.AcquireAsync(shard.Artifact, stop);

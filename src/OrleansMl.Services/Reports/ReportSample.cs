@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Datasets.Shards;
+using OrleansMl.Core.Comparisons.Rows;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting;
@@ -35,8 +35,11 @@ internal sealed class ReportSample(
     /// <summary>The column whose rows are drawn together or not at all. The limit then holds only on average.</summary>
     public string? Query { get; init; }
 
-    /// <summary>The test rows to leave out; null to draw from all.</summary>
+    /// <summary>The rows to leave out; null to draw from all.</summary>
     public SeenShards? Learned { get; init; }
+
+    /// <summary>The only rows to draw from, whatever their split; null to draw from the split.</summary>
+    public JudgedRows? Only { get; init; }
 
     /// <summary>The fraction of the dataset's rows that <see cref="Draw"/> receives.</summary>
     public double ReadFraction { get; set; } = 1;
@@ -55,9 +58,13 @@ internal sealed class ReportSample(
         var source = columns.FindIndex(column => column.Name == _humanOnly?.Source);
         var query = columns.FindIndex(column => column.Name == Query);
         List<int> drawn = [];
-        foreach (var row in batch.RowsOf(split == RowSelection.All ? null : split))
+        foreach (
+            var row in batch.RowsOf(split == RowSelection.All || Only is not null ? null : split)
+        )
         {
-            if (Learned is not null && IsLearned(_runs.At(first + row)))
+            if (Only?.Contains(first + row) == false)
+                continue;
+            if (Learned?.Contains(_runs.At(first + row), batch.Splits[row]) == true)
                 continue;
             if (_humanOnly?.IsScored(batch.Columns[source], row) == false)
                 continue;
@@ -103,14 +110,19 @@ internal sealed class ReportSample(
         return labeled.Length == rows.Count ? rows : rows.Take(labeled);
     }
 
-    private bool IsLearned(RowRun run) => Learned?.Contains(run, DatasetSplits.Test) == true;
-
-    // A manifest does not count each shard's test rows, so they are assumed to be spread evenly.
     private long EstimateTotal()
     {
-        var total = _humanOnly?.HumanTestRows ?? RowSelection.CountRows(dataset, split);
-        var learned = dataset.Shards.GetRuns().Where(IsLearned).Sum(run => run.Rows);
-        return total - (long)(total * ((double)learned / Math.Max(1, dataset.Rows)));
+        var rows = RowSelection.CountRows(dataset, split);
+        var total = Only?.Count ?? _humanOnly?.HumanTestRows ?? rows;
+        return Learned is null
+            ? total
+            : (long)(
+                total
+                * (
+                    (double)RowSelection.EstimateUnlearned(Learned, dataset, split)
+                    / Math.Max(1, rows)
+                )
+            );
     }
 
     private bool DrawRow(long total)

@@ -75,6 +75,18 @@ internal sealed record ReportSubject(
                 $"Dataset version {reference} was not found. Choose another dataset (--data)."
             );
 
+        // The rows that were added since, such as later outcomes, may be the only ones that the version has not learned.
+        if (
+            request is { Dataset: null, Split: null }
+            && RowSelection.HasFewJudgedRows(version)
+            && await grains
+                .GetGrain<IDatasetGrain>(reference.Name)
+                .DescribeVersionAsync(null, cancellationToken)
+                is { } latest
+            && RowSelection.OfUnlearned(version, latest) is not null
+        )
+            dataset = latest;
+
         if (dataset.Policy is not null)
             return new(
                 version,

@@ -1,11 +1,6 @@
-using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Serving.Retraining;
-using OrleansMl.Core.Datasets.Export;
-using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Scoring;
@@ -13,7 +8,7 @@ using OrleansMl.Services.Scoring;
 namespace OrleansMl.Services.Retraining;
 
 /// <summary>
-/// Turns predictions with outcomes into dataset rows, exactly once. It claims them in the database, writes the datasets, and then marks
+/// Turns mature predictions with outcomes into dataset rows, exactly once. It claims them in the database, writes the datasets, and then marks
 /// them as collected. A row that was claimed before is first looked up in the datasets.
 /// </summary>
 internal sealed class CollectStep(
@@ -25,16 +20,14 @@ internal sealed class CollectStep(
     OutcomeChecks checks,
     HeldRows heldRows,
     FirstCalibration firstCalibration,
-    QualityReader tasks,
-    QualityJoin join,
+    RaceScoring race,
+    MatureOutcomes mature,
+    YoungOutcomes young,
+    ErasedOutcomes erased,
     CycleTriggers triggers,
-    TimeProvider time,
-    Suppressions? suppressions = null
+    TimeProvider time
 ) : CycleStep<CycleStepDocument>(cycles, time)
 {
-    // Bounds the memory of a cycle that follows a long pause.
-    private const int RowsAtOnce = 50_000;
-
     public override string Name => RetrainingFlow.Collect;
 
     public override IReadOnlyList<string> ResultFields => ["dataset", "rows", "held", "corrected"];
@@ -55,45 +48,54 @@ internal sealed class CollectStep(
         }
 
         cycle = await CalibrateFirstAsync(cycle, rows, stop);
-        var before = QualityPolicies.MatureBefore(cycle.Policy, Time.GetUtcNow());
-        await ApplyDefaultAsync(cycle, before, stop);
-
-        var waits =
-            cycle is { Champion.IsClassifier: true, Policy.DefaultOutcome: null }
-            && await store.HasOnlyOneOutcomeAsync(cycle.Model, stop);
-        var waiting = waits
-            ? await triggers.CountAsync(cycle.Model, cycle.Policy, long.MaxValue, stop)
-            : 0;
-        var total = new CollectedRows();
-        for (var isDone = waits; !isDone; )
+        var maturity = await mature.EstimateAsync(cycle, stop);
+        var total = new CollectedRows { LeftOut = await mature.SettleAsync(cycle, maturity, stop) };
+        for (var isDone = false; !isDone; )
         {
             // Read before the claim, so that a write of an earlier attempt causes a conflict instead of a second row.
             var held = await datasets.FindAsync(cycle.HeldDataset, version: null, stop);
-            var outcomes = await store.ClaimAsync(cycle.Model, before, RowsAtOnce, stop);
+            var outcomes = await store.ClaimAsync(
+                cycle.Model,
+                maturity.Before,
+                maturity.KnownBy,
+                OutcomeCollection.RowsAtOnce,
+                stop
+            );
             (cycle, rows, total) = await StoreAsync(
                 cycle,
                 rows,
                 held,
-                await DropErasedAsync(cycle, outcomes, stop),
+                await erased.DropAsync(cycle.Model, [.. outcomes.Select(maturity.Weigh)], stop),
                 total,
                 stop
             );
             await store.CompleteAsync(cycle.Model, outcomes, stop);
-            isDone = outcomes.Count < RowsAtOnce;
+            isDone = outcomes.Count < OutcomeCollection.RowsAtOnce;
         }
 
+        var (version, digest) = await young.WriteAsync(
+            cycle with
+            {
+                State = Conclude(cycle.State),
+            },
+            rows,
+            maturity,
+            stop
+        );
         cycle = await Cycles.ChangeAsync(
             cycle,
             state =>
-                Conclude(state, cycle.Policy, total) with
-                {
-                    Rows = rows.Rows,
-                    OneClassOutcomes = waiting,
-                },
+                Conclude(
+                    state with
+                    {
+                        OpenVersion = version,
+                        Collecting = state.Collecting with { OpenDigest = digest },
+                    }
+                ),
             stop
         );
         await Cycles.PublishAlertsAsync(cycle.Model, cycle.State, stop);
-        triggers.Note(cycle.Model, cycle.Policy);
+        triggers.NoteCycle(cycle.Model, cycle.Policy);
         return Describe(
             new
             {
@@ -104,22 +106,49 @@ internal sealed class CollectStep(
             },
             [.. notes, .. total.Describe()]
         );
+
+        RetrainingState Conclude(RetrainingState state) =>
+            OutcomeCollection.Conclude(
+                AmbiguousReports.Review(
+                    maturity.ApplyTo(state, hasAddedRows: total.Added > 0),
+                    cycle.Champion.Version.Id,
+                    hasAddedRows: total.Added > 0,
+                    Time.GetUtcNow()
+                ),
+                cycle.Policy,
+                total,
+                rows.Rows,
+                Time.GetUtcNow()
+            );
     }
 
-    private RetrainingState Conclude(
-        RetrainingState state,
-        RetrainingPolicy policy,
-        CollectedRows total
-    ) =>
-        state with
-        {
-            Cycles = state.Cycles + 1,
+    protected override async Task RecordFailureAsync(
+        string model,
+        Exception error,
+        CancellationToken stop
+    )
+    {
+        if (await Cycles.FindPolicyAsync(model, stop) is not { } policy)
+            return;
 
-            // An incident is over once a cycle has found only sound rows.
-            HeldAlert = total is { Added: > 0, Held: 0 } ? null : state.HeldAlert,
-            CorrectedAt =
-                total.Corrected >= state.CountNeeded(policy) ? Time.GetUtcNow() : state.CorrectedAt,
-        };
+        var (_, served) = await Cycles.FindServedAsync(model, stop);
+        var failed = await store.ChangeStateAsync(
+            model,
+            state =>
+                state with
+                {
+                    Collecting = FailedCollections.Record(
+                        state.Collecting,
+                        served.Id,
+                        error.Message,
+                        Time.GetUtcNow()
+                    ),
+                },
+            stop
+        );
+        triggers.NoteCycle(model, policy);
+        await Cycles.PublishAlertsAsync(model, failed, stop);
+    }
 
     private async Task<Cycle> CalibrateFirstAsync(
         Cycle cycle,
@@ -144,63 +173,6 @@ internal sealed class CollectStep(
             stop
         );
     }
-
-    private async Task ApplyDefaultAsync(Cycle cycle, DateTimeOffset before, CancellationToken stop)
-    {
-        if (cycle.Policy.DefaultOutcome is not { } text)
-            return;
-
-        var outcome = new GroundTruth(text, null);
-        var quality = cycle.Serving.Watch!.Quality!;
-        while (
-            await store.ApplyDefaultAsync(
-                cycle.Model,
-                before,
-                QualityPolicies.WaitOf(cycle.Policy),
-                outcome,
-                CreateContextAsync,
-                stop
-            ) > 0
-        )
-            await join.ReportAsync(cycle.Model, stop);
-
-        async Task<JoinContext> CreateContextAsync(IEnumerable<int> versions)
-        {
-            var found = await tasks.FindRetrainedTasksAsync(
-                cycle.Model,
-                versions,
-                cycle.Champion.Version.Id.Version,
-                stop
-            );
-            var window = new QualityPeriod(
-                QualityClock.Begin(quality, Time.GetUtcNow()),
-                quality.WindowSeconds
-            );
-            return new(
-                cycle.Model,
-                window,
-                found.ToDictionary(task => task.Key, task => task.Value.Evaluator)
-            );
-        }
-    }
-
-    // An erasure that is under way has yet to reach the stored predictions, and may have passed the datasets.
-    private async Task<IReadOnlyList<OutcomeRow>> DropErasedAsync(
-        Cycle cycle,
-        IReadOnlyList<OutcomeRow> outcomes,
-        CancellationToken stop
-    ) =>
-        suppressions is not null && await suppressions.FindAsync(cycle.Model, stop) is { } erased
-            ? await ScoringCalls.OffPoolAsync(
-                () =>
-                    outcomes
-                        .Where(row =>
-                            !JsonEraser.Concerns(erased, JsonElement.Parse(row.Prediction.Inputs!))
-                        )
-                        .ToList(),
-                stop
-            )
-            : outcomes;
 
     private async Task<(Cycle Cycle, DatasetManifest Rows, CollectedRows Total)> StoreAsync(
         Cycle cycle,
@@ -237,49 +209,42 @@ internal sealed class CollectStep(
         if (added.Count == 0)
             return (cycle, rows, total);
 
-        var (schema, batch) = await ScoringCalls.OffPoolAsync(
-            () => OutcomeBatches.Of(added, rows, cycle.Champion),
+        var screened = await checks.RunAsync(
+            cycle,
+            rows,
+            (collection, history) => collection.Screen(added, history, Time.GetUtcNow()),
             stop
         );
-        var (reasons, memory) = await checks.RunAsync(cycle, rows, added, schema, batch, stop);
-        if (reasons.OfType<HoldReason>().ToList() is [_, ..] faults)
+        if (screened.Faults is [_, ..] faults)
         {
             (cycle, var note) = await heldRows.AddAsync(
                 cycle,
                 held,
-                schema,
-                [BatchRows.Where(batch, schema, row => reasons[row] is not null)],
+                screened.Schema,
+                [screened.SelectHeld()],
                 faults,
                 stop
             );
             total = total with { Held = total.Held + faults.Count, HoldNote = note };
         }
 
-        List<(LoggedPrediction, GroundTruth)> sound =
-        [
-            .. added
-                .Where((_, row) => reasons[row] is null)
-                .Select(row => (row.Prediction, row.Truth!.Value)),
-        ];
-        if (sound.Count > 0)
+        var raced = await race.AddAsync(cycle, rows, added, screened, stop);
+        var sound = added.Count - screened.Faults.Count;
+        if (sound > 0)
             rows = await datasets.AppendAsync(
                 cycle.Dataset,
                 cycle.Model,
                 rows,
-                schema,
-                [BatchRows.Where(batch, schema, row => reasons[row] is null)],
+                screened.Schema,
+                [screened.SelectSound()],
                 stop
             );
 
-        var calibration = await ScoringCalls.OffPoolAsync(
-            () => cycle.State.Calibration.Add(cycle.Policy, sound, Time.GetUtcNow()),
-            stop
-        );
         cycle = await Cycles.ChangeAsync(
             cycle,
-            state => state with { Screen = memory, Calibration = calibration },
+            state => screened.ApplyTo(state) with { Race = raced },
             stop
         );
-        return (cycle, rows, total with { Added = total.Added + sound.Count });
+        return (cycle, rows, total with { Added = total.Added + sound });
     }
 }

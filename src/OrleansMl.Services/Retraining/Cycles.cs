@@ -1,16 +1,22 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Retraining;
 
 /// <summary>Gives the steps of a cycle their model, and stores what they find.</summary>
-internal sealed class Cycles(IGrainFactory grains, IOutcomeRowStore store)
+internal sealed class Cycles(
+    IGrainFactory grains,
+    IOutcomeRowStore store,
+    IClusterUpgrade? upgrade = null
+)
 {
     public const string Champion = PromotionPolicy.ChampionAlias;
 
@@ -32,8 +38,20 @@ internal sealed class Cycles(IGrainFactory grains, IOutcomeRowStore store)
             policy,
             RetrainedTask.Of(served),
             await store.GetStateAsync(model, cancellationToken)
-        );
+        )
+        {
+            IsUpgrading = upgrade is not null && await upgrade.IsOpenAsync(cancellationToken),
+        };
     }
+
+    /// <summary>Returns the settings of continuous training; null if it is off.</summary>
+    public async Task<RetrainingPolicy?> FindPolicyAsync(
+        string model,
+        CancellationToken cancellationToken
+    ) =>
+        QualityPolicies.RetrainingOf(
+            (await grains.GetGrain<IModelServingGrain>(model).GetAsync(cancellationToken)).Policy
+        );
 
     /// <summary>Makes the served version the champion if there is none, because each new version would otherwise serve before it is judged.</summary>
     public Task KeepChampionAsync(string model, string by, CancellationToken cancellationToken) =>
@@ -82,7 +100,17 @@ internal sealed class Cycles(IGrainFactory grains, IOutcomeRowStore store)
         grains
             .GetGrain<IModelWatchGrain>(model)
             .SetRetrainingAlertsAsync(
-                new[] { state.HeldAlert, state.StalledAlert }.OfType<AlertSnapshot>().ToArray(),
+                new[]
+                {
+                    state.HeldAlert,
+                    state.StalledAlert,
+                    state.Race.Alert,
+                    state.Collecting.SilenceAlert,
+                    state.Collecting.FailureAlert,
+                    state.Collecting.AmbiguityAlert,
+                }
+                    .OfType<AlertSnapshot>()
+                    .ToArray(),
                 cancellationToken
             );
 

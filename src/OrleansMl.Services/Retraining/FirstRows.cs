@@ -8,7 +8,11 @@ using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Decisions;
+using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -18,6 +22,8 @@ internal sealed class FirstRows(
     Cycles cycles,
     OutcomeDatasets datasets,
     HeldRows heldRows,
+    LearnableRows mature,
+    IPredictionSamples samples,
     IProjects projects
 )
 {
@@ -52,7 +58,12 @@ internal sealed class FirstRows(
         var rows = await datasets.FindAsync(cycle.Dataset, version: null, cancellationToken);
         if (rows is not null && (trained.Name == cycle.Dataset || trained == cycle.State.Source))
         {
-            var needed = OutcomeColumns.Of(rows.Schema, cycle.Champion, cycle.Policy);
+            var needed = OutcomeColumns.Of(
+                rows.Schema,
+                cycle.Champion,
+                cycle.Policy,
+                cycle.IsUpgrading
+            );
             if (!OutcomeColumns.AreSame(rows.Schema, needed))
                 rows = await datasets.RewriteAsync(
                     cycle.Dataset,
@@ -75,7 +86,8 @@ internal sealed class FirstRows(
                     .UnionBy(rows?.Schema ?? [], column => column.Name),
             ],
             cycle.Champion,
-            cycle.Policy
+            cycle.Policy,
+            cycle.IsUpgrading
         );
         var columns = cycle.State.Schema.Replace(cycle.Champion, cycle.Policy);
         var kept = columns.Added.Count == 0 ? rows : null;
@@ -83,16 +95,15 @@ internal sealed class FirstRows(
             await heldRows.SetAsideAsync(cycle, rows, cancellationToken);
 
         var keys = await ReadKeysAsync(kept, cycle.Policy.Key, cancellationToken);
+        keys.UnionWith(await ReadWaitingKeysAsync(cycle, columns, cancellationToken));
+        var labels = await FindLabelsAsync(cycle, source, cancellationToken);
         var first = ShardPart
             .Of(source)
             .Select(part =>
                 part with
                 {
                     Schema = [.. part.Schema.Where(column => !OutcomeColumns.IsOwn(column.Name))],
-                    Change =
-                        keys.Count == 0
-                            ? null
-                            : batch => DropKeys(batch, schema, cycle.Policy.Key!, keys),
+                    Change = keys.Count == 0 && labels is not { Changes: true } ? null : Change,
                 }
             );
         var outcomes = ShardPart
@@ -128,6 +139,7 @@ internal sealed class FirstRows(
                     SourceCopy = copy.Id.Version,
                     Config = version.Lineage.Config!,
                     Schema = columns,
+                    Delays = state.Delays ?? labels?.Delays,
                     Progress = new(),
                     Screen = new(),
                     Calibration = new(),
@@ -144,6 +156,35 @@ internal sealed class FirstRows(
             copy,
             $"Copied the {Plurals.Count(source.Rows, "row")} of {trained}, on which {version.Id} was trained{exception}.{DescribeOutcomes(rows, columns)}"
         );
+
+        DatasetBatch Change(DatasetBatch batch)
+        {
+            batch = labels?.ChangeLabels(batch, schema) ?? batch;
+            return keys.Count == 0 ? batch : DropKeys(batch, schema, cycle.Policy.Key!, keys);
+        }
+    }
+
+    /// <summary>
+    /// Estimates the delays from the table itself, because the trained rows have lost their young labels. The loop's default outcome may
+    /// be new to that training.
+    /// </summary>
+    private async Task<MatureLabels?> FindLabelsAsync(
+        Cycle cycle,
+        DatasetManifest trained,
+        CancellationToken cancellationToken
+    )
+    {
+        var table =
+            cycle.Champion.Version.Lineage.Data?.Source is { } id && id != trained.Id
+                ? await datasets.FindAsync(id.Name, id.Version, cancellationToken)
+                : trained;
+        return table is null
+            ? null
+            : await mature.FindLabelsAsync(
+                MatureLabels.WithDefaultOutcome(cycle.Champion.Config, cycle.Policy),
+                table,
+                cancellationToken
+            );
     }
 
     private static string DescribeOutcomes(DatasetManifest? earlier, TrainedSchema columns) =>
@@ -164,7 +205,9 @@ internal sealed class FirstRows(
     {
         var place = OutcomeColumns.IndexOf(schema, key);
         return BatchRows.Where(batch, schema, row =>
-            !keys.Contains(RowId.TextOf(schema[place], batch.Columns[place], row) ?? "")
+            !keys.Contains(
+                ValueText.ToKey(RowId.TextOf(schema[place], batch.Columns[place], row) ?? "")
+            )
         );
     }
 
@@ -176,6 +219,25 @@ internal sealed class FirstRows(
         var predictions = OutcomeColumns.Identify(batch, schema);
         return BatchRows.Where(batch, schema, row => predictions[row].Id is not null);
     }
+
+    /// <summary>Returns the keys of the outcomes that have been reported, but are no rows yet.</summary>
+    private async Task<IEnumerable<string>> ReadWaitingKeysAsync(
+        Cycle cycle,
+        TrainedSchema columns,
+        CancellationToken cancellationToken
+    ) =>
+        cycle.Policy.Key is null
+            ? []
+            : from row in await samples.ReadYoungAsync(
+                cycle.Model,
+                DateTimeOffset.UnixEpoch,
+                OutcomeCollection.RowsAtOnce,
+                cancellationToken
+            )
+            where
+                row is { Truth: not null, Prediction.Key: not null }
+                && !columns.IsOutdated(row, cycle.Champion)
+            select ValueText.ToKey(row.Prediction.Key!);
 
     /// <summary>Returns the keys of the outcomes. A later export of the application's table has these cases too.</summary>
     private async Task<HashSet<string>> ReadKeysAsync(
@@ -199,6 +261,7 @@ internal sealed class FirstRows(
                         .Range(0, outcomes.Rows)
                         .Select(row => RowId.TextOf(column, outcomes.Columns[^1], row))
                         .OfType<string>()
+                        .Select(ValueText.ToKey)
                 );
             }
         }

@@ -1,12 +1,10 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Labeling;
-using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
-using static System.FormattableString;
+using OrleansMl.Core.Retraining.Decisions;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -18,8 +16,6 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
 {
     /// <summary>Begins the sentence about rows that a step has held back.</summary>
     public const string Finding = "Held back";
-
-    private const int MaxIncidents = 100;
 
     /// <summary>Holds rows back.</summary>
     /// <param name="reasons">The reason for each row of the batches.</param>
@@ -41,61 +37,16 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
             row => reasons[row].Cause,
             cancellationToken
         );
-        var main = reasons.GroupBy(reason => reason.Cause).MaxBy(same => same.Count())!.First();
-        var finding = $"{Finding} {Plurals.Count(reasons.Count, "row")}. {main.Message}";
-        var subjects = reasons.SelectMany(reason => reason.Subjects).Distinct().ToList();
-        var advice = cycle.Champion.CanLearn(main.Cause)
-            ? $"If the rows are right, run 'oml model retrain {cycle.Model} --accept'."
-            : "Report their outcomes again as corrections.";
         var now = time.GetUtcNow();
-        return (await cycles.ChangeAsync(cycle, Record, cancellationToken), finding);
-
-        RetrainingState Record(RetrainingState state)
-        {
-            // A second cause is a second incident, so that accepting one does not accept the other.
-            var continued =
-                state is { HeldAlert: { } active, Incidents: [.., var last] }
-                && (active.Cause is HoldReason.RolledBack) == (main.Cause is HoldReason.RolledBack)
-                && last.Subjects.Intersect(main.Subjects).Any()
-                    ? last
-                    : null;
-            var incident = new HeldIncident(
-                continued?.FirstVersion ?? added.Id.Version,
-                [.. subjects.Union(continued?.Subjects ?? [])]
-            );
-            var alert = continued is null
-                ? DiagnosedAlerts.Create(
-                    cycle.Champion.Version.Id,
-                    AlertKinds.Retraining,
-                    main.Cause,
-                    now,
-                    now
-                )
-                : state.HeldAlert!;
-            return state with
-            {
-                Incidents =
-                [
-                    .. state
-                        .Incidents.SkipLast(continued is null ? 0 : 1)
-                        .TakeLast(MaxIncidents - 1),
-                    incident,
-                ],
-                HeldAlert = alert with
-                {
-                    Version = cycle.Champion.Version.Id.Version,
-                    Cause = main.Cause,
-                    Severity = AlertSeverities.Warning,
-                    Feature = main.Inputs is [var input, ..] ? input : null,
-                    Inputs = main.Inputs.Count > 0 ? main.Inputs : null,
-                    Value = alert.Value + reasons.Count,
-                    Until = now,
-                    Message = Invariant(
-                        $"Continuous training holds back {Plurals.Count((long)alert.Value + reasons.Count, "row")} in the dataset '{cycle.HeldDataset}'. {main.Message} {advice}"
-                    ),
-                },
-            };
-        }
+        return (
+            await cycles.ChangeAsync(
+                cycle,
+                state =>
+                    HeldIncidents.Record(state, cycle.Champion, reasons, added.Id.Version, now),
+                cancellationToken
+            ),
+            $"{Finding} {Plurals.Count(reasons.Count, "row")}. {HeldIncidents.FindMain(reasons).Message}"
+        );
     }
 
     /// <summary>Holds back those outcomes of a dataset that are not held yet, without an alert.</summary>

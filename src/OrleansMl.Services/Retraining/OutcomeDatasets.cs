@@ -33,12 +33,20 @@ internal sealed class OutcomeDatasets(
         CancellationToken cancellationToken
     )
     {
-        var id = version.Lineage.Dataset!.Value;
-
         // An erasure also takes the statistics of a version whose ancestor had learned the rows.
-        return version.Judged is { Predictions: null, Rows: > 0 }
-            || (await FindAsync(id.Name, id.Version, cancellationToken))?.ErasedAt
-                >= (version.Judged?.AsOf ?? version.CreatedAt);
+        if (
+            version.Judged is { Predictions: null } judged
+            && (judged.Rows > 0 || version.Lineage.OpenRows is not null)
+        )
+            return true;
+
+        foreach (var id in version.Lineage.GetDatasets())
+        {
+            var rows = await FindAsync(id.Name, id.Version, cancellationToken);
+            if (rows?.ErasedAt >= (version.Judged?.AsOf ?? version.CreatedAt))
+                return true;
+        }
+        return false;
     }
 
     /// <summary>Returns a shard's rows.</summary>
@@ -206,7 +214,14 @@ internal sealed class OutcomeDatasets(
         return await grain.CommitAsync(commit, cancellationToken);
     }
 
-    /// <summary>Deletes the old versions that no model version needs. The latest has all their rows.</summary>
+    /// <summary>Deletes a version without the trash.</summary>
+    public async Task PurgeAsync(DatasetVersionId id, CancellationToken cancellationToken)
+    {
+        RequestContext.Set(DatasetVersionPruner.PruningHeader, true);
+        await grains.GetGrain<IDatasetGrain>(id.Name).DeleteAsync(id.Version, cancellationToken);
+    }
+
+    /// <summary>Deletes the old versions that no model version needs. The latest has all their rows, or has replaced them.</summary>
     public async Task PruneAsync(string name, string model, CancellationToken cancellationToken)
     {
         var grain = grains.GetGrain<IDatasetGrain>(name);
@@ -215,7 +230,12 @@ internal sealed class OutcomeDatasets(
             await grain.GetAsync(cancellationToken) is { } dataset
             && dataset.Latest?.Source == OutcomeSource.Of(model)
         )
-            await DatasetVersionPruner.DeleteAsync(grain, dataset, KeptVersions, cancellationToken);
+            await DatasetVersionPruner.DeleteAsync(
+                grain,
+                dataset,
+                name == RetrainingNames.OpenDataset(model) ? 1 : KeptVersions,
+                cancellationToken
+            );
     }
 
     private static List<(DatasetBatch Batch, int Version)> Convert(

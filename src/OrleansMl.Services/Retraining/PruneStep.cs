@@ -78,8 +78,8 @@ internal sealed class PruneStep(
                 },
             stop
         );
-        await datasets.PruneAsync(RetrainingNames.Dataset(model.Name), model.Name, stop);
-        await datasets.PruneAsync(RetrainingNames.HeldDataset(model.Name), model.Name, stop);
+        foreach (var dataset in RetrainingNames.Datasets(model.Name))
+            await datasets.PruneAsync(dataset, model.Name, stop);
         return Describe(new { deleted }, []);
     }
 

@@ -10,6 +10,7 @@ using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Races;
 using OrleansMl.Services.Monitoring;
 using static System.FormattableString;
 
@@ -72,19 +73,34 @@ internal sealed class RetrainingStatuses(
                 await datasets.FindAsync(status.HeldDataset, version: null, cancellationToken)
             ),
             UnknownOutcomes = state.UnknownOutcomes,
+            AmbiguousOutcomes = state.AmbiguousOutcomes,
         };
         if (policy.IsStopped)
             return status;
 
+        var race = await FindRaceAsync(snapshot, serving, state, cancellationToken);
         status = status with
         {
             Policy = policy,
+            LeadOverConstant = race?.State.AgainstConstant.FindLead(race.Loss),
+            LeadOverFirstVersion = race?.State.AgainstFirst.FindLead(race.Loss),
             PendingOutcomes = await triggers.CountAsync(
                 model,
                 policy,
-                long.MaxValue,
+                state,
+                IOutcomeRowStore.MaxCounted,
                 cancellationToken
             ),
+            WaitingOutcomes = await triggers.CountWaitingAsync(
+                model,
+                policy,
+                state,
+                cancellationToken
+            ),
+            HorizonSeconds = state.Delays?.MatureAge?.TotalSeconds,
+            OpenDataset = state.OpenVersion is { } open
+                ? Invariant($"{RetrainingNames.OpenDataset(model)}@{open}")
+                : null,
             Calibration = state.Calibration.Find(policy),
             IsRunning = await IsRunningAsync(flow, cancellationToken),
         };
@@ -93,7 +109,11 @@ internal sealed class RetrainingStatuses(
         [
             last,
             DescribeHeld(state, last),
+            state.Collecting.SilenceAlert?.Message,
+            race?.Describe(),
             DescribeProposal(snapshot, last),
+            state.Delays?.Describe(),
+            DescribeWaiting(status),
             DescribeNext(status, state, flow),
         ];
         return status with { Summary = Join(sentences) };
@@ -101,6 +121,19 @@ internal sealed class RetrainingStatuses(
 
     private static string Join(IEnumerable<string?> sentences) =>
         string.Join(' ', sentences.OfType<string>()).ReplaceLineEndings(" ").Trim();
+
+    private async Task<Race?> FindRaceAsync(
+        ModelSnapshot model,
+        ServingPolicy serving,
+        RetrainingState state,
+        CancellationToken cancellationToken
+    ) =>
+        model.Aliases.TryGetValue(Cycles.Champion, out var number)
+        && await grains.GetGrain<IModelGrain>(model.Name).GetVersionAsync(number, cancellationToken)
+            is { } champion
+        && RetrainedTask.CanUpdate(champion)
+            ? new(new(model, serving, serving.Retraining!, RetrainedTask.Of(champion), state))
+            : null;
 
     private async Task<bool> IsRunningAsync(
         FlowSnapshot? flow,
@@ -171,10 +204,17 @@ internal sealed class RetrainingStatuses(
             ? $"An earlier cycle held back {Plurals.Count((long)alert.Value, "row")} ({AlertText.DescribeCause(alert)})."
             : null;
 
+    private static string? DescribeWaiting(RetrainingStatus status) =>
+        status.WaitingOutcomes > 0
+            ? $"{Plurals.Count(status.WaitingOutcomes, "outcome waits", "outcomes wait")} for the other outcomes of the same period."
+            : null;
+
     private static string? DescribeProposal(ModelSnapshot model, string last) =>
-        model.StageOf(model.LatestVersion) is VersionStage.Candidate
+        model.Proposals is [{ Version: var version }, ..]
+        && version > model.Aliases.GetValueOrDefault(Cycles.Champion)
+        && model.StageOf(version) is VersionStage.Candidate
         && !last.Contains("approval", StringComparison.Ordinal)
-            ? Invariant($"Version {model.LatestVersion} awaits approval.")
+            ? Invariant($"Version {version} awaits approval.")
             : null;
 
     private static string DescribeNext(
@@ -189,9 +229,9 @@ internal sealed class RetrainingStatuses(
             return "A cycle is running.";
         if (flow.IsPaused)
             return $"No cycle starts automatically, because the flow '{status.Flow}' is paused.";
-        if (state.OneClassOutcomes > 0)
+        if (state.Collecting.RetryAt is { } retry)
             return Invariant(
-                $"Waiting for outcomes of another class, because all {state.OneClassOutcomes:N0} new ones are alike. If the others are never reported, set --default-outcome and --wait."
+                $"The cycle is repeated at {retry.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC."
             );
 
         var policy = status.Policy!;

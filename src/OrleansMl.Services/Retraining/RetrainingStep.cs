@@ -28,6 +28,13 @@ internal abstract class RetrainingStep<TDocument>(TimeProvider time) : DocumentS
         CancellationToken stop
     );
 
+    /// <summary>Is called before the step ends with an error.</summary>
+    protected virtual Task RecordFailureAsync(
+        string model,
+        Exception error,
+        CancellationToken stop
+    ) => Task.CompletedTask;
+
     protected sealed override async Task<StepResult> RunAsync(
         StepCall call,
         TDocument document,
@@ -47,6 +54,11 @@ internal abstract class RetrainingStep<TDocument>(TimeProvider time) : DocumentS
             catch (ConflictException) when (attempt < MaxAttempts)
             {
                 // An erasure or an earlier attempt has changed a dataset meanwhile.
+            }
+            catch (Exception error) when (!stop.IsCancellationRequested)
+            {
+                await RecordFailureAsync(document.Model, error, stop);
+                throw;
             }
         }
     }

@@ -8,8 +8,8 @@ using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 
@@ -80,14 +80,24 @@ internal sealed class RetrainingSwitch(
         var flow = await FlowOf(model).GetAsync(cancellationToken);
         if (RetrainingFlow.HasStep(flow, RetrainingFlow.LearnEvents))
             await FlowOf(model).PauseAsync(paused: true, cancellationToken);
-        if (await FindPolicyAsync(model, cancellationToken) is null)
+        if (await cycles.FindPolicyAsync(model, cancellationToken) is null)
             return;
 
         if (flow is not null)
             await FlowOf(model).PauseAsync(paused: true, cancellationToken);
         var state = await store.ChangeStateAsync(
             model,
-            state => state with { HeldAlert = null, StalledAlert = null },
+            state =>
+                state with
+                {
+                    HeldAlert = null,
+                    StalledAlert = null,
+                    Race = state.Race with { Alert = null },
+                    Collecting = FailedCollections.Clear(state.Collecting) with
+                    {
+                        SilenceAlert = null,
+                    },
+                },
             cancellationToken
         );
         await cycles.PublishAlertsAsync(model, state, cancellationToken);
@@ -119,7 +129,7 @@ internal sealed class RetrainingSwitch(
             return await FireAsync(model, command, cancellationToken);
         }
 
-        if (await FindPolicyAsync(model, cancellationToken) is null)
+        if (await cycles.FindPolicyAsync(model, cancellationToken) is null)
             throw Cycles.CreateOffError(model);
         if (flow is null)
             throw new ConflictException(
@@ -241,14 +251,6 @@ internal sealed class RetrainingSwitch(
     private IFlowGrain FlowOf(string model) =>
         grains.GetGrain<IFlowGrain>(RetrainingNames.Flow(model));
 
-    private async Task<RetrainingPolicy?> FindPolicyAsync(
-        string model,
-        CancellationToken cancellationToken
-    ) =>
-        QualityPolicies.RetrainingOf(
-            (await grains.GetGrain<IModelServingGrain>(model).GetAsync(cancellationToken)).Policy
-        );
-
     // A run that is already waiting starts later, so it too collects every outcome that has been acknowledged.
     private async Task<string?> FireAsync(
         string model,
@@ -300,9 +302,7 @@ internal sealed class RetrainingSwitch(
     {
         // Outcomes from before this model's first cycle are those of an earlier model with its name.
         var isFirst = (await store.GetStateAsync(model, cancellationToken)).CreatedAt is null;
-        foreach (
-            var name in new[] { RetrainingNames.Dataset(model), RetrainingNames.HeldDataset(model) }
-        )
+        foreach (var name in RetrainingNames.Datasets(model))
         {
             if (
                 await grains.GetGrain<IDatasetGrain>(name).GetAsync(cancellationToken)

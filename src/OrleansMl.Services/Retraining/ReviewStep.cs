@@ -1,11 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Security;
@@ -13,10 +11,7 @@ using static System.FormattableString;
 
 namespace OrleansMl.Services.Retraining;
 
-/// <summary>
-/// Rolls the champion back if the outcomes since its promotion contradict the judge, and holds back the rows of every version that was
-/// rolled back, so that the next update does not bring it back.
-/// </summary>
+/// <summary>Rolls the champion back, and holds back the rows of undone versions, as <see cref="RollbackRules"/> decides.</summary>
 internal sealed class ReviewStep(
     Cycles cycles,
     IGrainFactory grains,
@@ -27,13 +22,6 @@ internal sealed class ReviewStep(
     TimeProvider time
 ) : CycleStep<CycleStepDocument>(cycles, time)
 {
-    private const int MinRows = 50;
-    private const double MaxPValue = 0.001;
-
-    // Multiples of the previous champion's RMSE or log loss. Below the second, a passing change explains the loss, and the rows are sound.
-    private const double RollbackLoss = 1.25;
-    private const double BadRowsLoss = 2;
-
     public override string Name => RetrainingFlow.Review;
 
     public override IReadOnlyList<string> ResultFields => ["champion", "rolledBack"];
@@ -48,48 +36,43 @@ internal sealed class ReviewStep(
         var model = grains.GetGrain<IModelGrain>(cycle.Model);
         var traffic = await grains.GetGrain<IModelTrafficGrain>(cycle.Model).GetAsync(stop);
         string? rollback = null;
-        if (await CompareAsync(cycle, stop) is var (previous, factor, finding))
+        if (
+            await datasets.FindAsync(cycle.Dataset, version: null, stop) is { } rows
+            && RollbackRules.FindComparison(cycle, rows) is { } comparison
+            && RollbackRules.Judge(await versions.CompareAllAsync(comparison, stop)) is { } found
+        )
         {
             var champion = cycle.Champion.Version.Id.Version;
-            if (factor < BadRowsLoss)
-                await Cycles.ChangeAsync(
-                    cycle,
-                    state =>
-                        state with
-                        {
-                            ReviewedThrough = Math.Max(state.ReviewedThrough, champion),
-                        },
-                    stop
-                );
-            await RollBackAsync(call, model, champion, previous, finding, stop);
-            rollback = Invariant($"Rolled back from version {champion} to {previous}: {finding}.");
+            var previous = cycle.Previous!.Value;
+            var own = await versions.CompareAllAsync(RollbackRules.FindOwnComparison(cycle), stop);
+            await Cycles.ChangeAsync(
+                cycle,
+                state => RollbackRules.Apply(state, cycle.Champion.Version, found, own),
+                stop
+            );
+            await RollBackAsync(call, model, champion, previous, found.Finding, stop);
+            rollback = Invariant(
+                $"Rolled back from version {champion} to {previous}: {found.Finding}."
+            );
             cycle = await Cycles.OpenAsync(cycle.Model, stop);
         }
 
-        var rollbacks = Rollbacks.ByVersion(cycle.Snapshot, traffic);
         string? held = null;
         if (
-            cycle.State.Versions.LastOrDefault(each =>
-                each.Version > cycle.State.ReviewedThrough
-                && rollbacks.GetValueOrDefault(each.Version)
-            ) is
+            RollbackRules.FindUndone(cycle, Rollbacks.ByVersion(cycle.Snapshot, traffic)) is
             { } undone
         )
         {
-            var reason = new HoldReason(
-                HoldReason.RolledBack,
-                Invariant($"Version {undone.Version} learned them, and was rolled back.")
-            );
             (cycle, held) = await heldRows.TakeAsync(
                 cycle,
                 cycle.LearnedThrough,
                 undone.Dataset,
-                reason,
+                RollbackRules.ReasonOf(undone),
                 stop
             );
             cycle = await Cycles.ChangeAsync(
                 cycle,
-                state => state with { ReviewedThrough = undone.Version, Progress = new() },
+                state => RollbackRules.Conclude(state, undone),
                 stop
             );
             await Cycles.PublishAlertsAsync(cycle.Model, cycle.State, stop);
@@ -99,60 +82,6 @@ internal sealed class ReviewStep(
             new { champion = cycle.Champion.Version.Id, rolledBack = rollback is not null },
             [rollback, held]
         );
-    }
-
-    /// <summary>Returns the previous champion if it predicts the rows that neither has learned far better; otherwise null.</summary>
-    private async Task<(int Previous, double Factor, string Finding)?> CompareAsync(
-        Cycle cycle,
-        CancellationToken stop
-    )
-    {
-        var champion = cycle.Champion.Version.Id;
-
-        // A version that a person has chosen stays.
-        if (
-            cycle.Snapshot.History.FirstOrDefault(move => move.Alias == Cycles.Champion)
-                is not { From: { } previous } move
-            || previous > champion.Version
-            || !move.By.StartsWith("work/", StringComparison.Ordinal)
-            || !cycle.Snapshot.IsServable(previous)
-            || cycle.State.Versions.All(each => each.Version != champion.Version)
-            || await datasets.FindAsync(cycle.Dataset, version: null, stop) is not { } rows
-            || rows.AddedAfter(cycle.LearnedThrough).Sum(range => range.Rows) < MinRows
-        )
-            return null;
-
-        var document = new EvaluateDocument
-        {
-            Model = $"{champion}",
-            Against = Invariant($"{champion.Name}@{previous}"),
-            Dataset = $"{rows.Id}",
-            Split = EvaluateDocument.NewRows,
-        };
-        var comparison = await versions.CompareAsync(
-            await versions.FindAsync(document, Cycles.Champion, stop),
-            document,
-            _ => Task.CompletedTask,
-            stop
-        );
-        if (
-            comparison.Slices
-                is not [{ Rows: >= MinRows, Gain: < 0, DecidingMetric: { } metric } all, ..]
-            || !(all.PValue < MaxPValue || RegressionLimit.IsFarWorse(all))
-        )
-            return null;
-
-        var factor = all.Metrics[metric] / all.Against[metric];
-        var name = MetricCatalog.WordsOf(ComparedMetrics.FindDeciding(all)?.Name ?? metric);
-        return factor >= RollbackLoss
-            ? (
-                previous,
-                factor,
-                Invariant(
-                    $"its {name} on {all.Rows:N0} new rows is {all.Metrics[metric]:G3}, against {all.Against[metric]:G3}"
-                )
-            )
-            : null;
     }
 
     private async Task RollBackAsync(

@@ -3,11 +3,12 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Decisions;
 
 namespace OrleansMl.Services.Retraining;
 
 /// <summary>Applies outcomes whose predictions a dataset may have already, because they were corrected or a cycle was interrupted.</summary>
-internal sealed class RowCorrections(OutcomeDatasets datasets)
+internal sealed class RowCorrections(Cycles cycles, OutcomeDatasets datasets)
 {
     /// <summary>Changes the training rows in place, and removes held rows and those with an implausible new label, which are checked again.</summary>
     /// <returns>The two datasets, the outcomes that need a new row, and how many training rows were changed.</returns>
@@ -56,7 +57,35 @@ internal sealed class RowCorrections(OutcomeDatasets datasets)
         var schema = rows.Schema;
         var changed = 0;
         if (stored.Count > 0)
+        {
+            // This comes first, because a repetition after a crash would find the labels changed already.
+            var labels = await ReadLabelsAsync(
+                cycle,
+                schema,
+                stored.Values,
+                repeated,
+                cancellationToken
+            );
+            await cycles.ChangeAsync(
+                cycle,
+                state =>
+                    CorrectedLabels.Add(
+                        state,
+                        cycle.Champion,
+                        labels.Select(each =>
+                            suspects.Contains(each.Outcome.Identity)
+                                ? each with
+                                {
+                                    Outcome = each.Outcome with { Truth = null },
+                                }
+                                : each
+                        )
+                    ),
+                cancellationToken
+            );
             rows = (await RewriteAsync(cycle, rows, stored.Values, Correct, cancellationToken))!;
+        }
+
         return (
             rows,
             held,
@@ -106,6 +135,36 @@ internal sealed class RowCorrections(OutcomeDatasets datasets)
     {
         var predictions = OutcomeColumns.Identify(batch, schema);
         return BatchRows.Where(batch, schema, row => !removes(predictions[row]));
+    }
+
+    /// <summary>Returns the outcomes that have a row in some shards, with that row's label.</summary>
+    private async Task<List<(OutcomeRow Outcome, string Stored)>> ReadLabelsAsync(
+        Cycle cycle,
+        IReadOnlyList<DatasetColumn> schema,
+        IEnumerable<DatasetShard> shards,
+        Dictionary<(string Id, long Row), OutcomeRow> outcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        var label = schema[OutcomeColumns.IndexOf(schema, cycle.Champion.Label)];
+        DatasetColumn[] columns = [OutcomeColumns.Id, OutcomeColumns.Row, label];
+        List<(OutcomeRow, string)> labels = [];
+        foreach (var shard in shards.Distinct())
+        {
+            foreach (var batch in await datasets.ReadAsync(shard, columns, cancellationToken))
+            {
+                foreach (var (row, prediction) in OutcomeColumns.Identify(batch, columns).Index())
+                {
+                    if (
+                        outcomes.TryGetValue(prediction, out var outcome)
+                        && RowId.TextOf(label, batch.Columns[^1], row) is { } text
+                    )
+                        labels.Add((outcome, text));
+                }
+            }
+        }
+
+        return labels;
     }
 
     private Task<DatasetManifest?> RewriteAsync(

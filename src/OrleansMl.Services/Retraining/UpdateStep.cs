@@ -2,33 +2,31 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Decisions;
+using OrleansMl.Core.Retraining.Races;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Flows;
-using OrleansMl.Services.Training;
-using OrleansMl.Services.Work;
 using static System.FormattableString;
 
 namespace OrleansMl.Services.Retraining;
 
-/// <summary>
-/// Updates the champion with the rows that it has not learned. A champion that knows another dataset, an erased person or labels that
-/// were corrected is no basis for that, so the step then first trains one from scratch.
-/// </summary>
+/// <summary>Creates the version that the flow then promotes, as <see cref="UpdateRules"/> and <see cref="CandidateRules"/> decide.</summary>
 internal sealed class UpdateStep(
     Cycles cycles,
     IGrainFactory grains,
     OutcomeDatasets datasets,
-    RunSubmission submission,
-    TimeProvider time
+    CycleTrainings trainings,
+    RaceScoring race,
+    ComparedVersions versions,
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
 ) : CycleStep<CycleStepDocument>(cycles, time)
 {
     private const string BasisSuffix = "-basis";
-
-    // An update gives its rows the last word. So few, compared with the previous update's, would be mostly noise.
-    private const double MinBatchFraction = 0.1;
+    private const string ConstantSuffix = "-constant";
+    private const string CopySuffix = "-copy";
 
     public override string Name => RetrainingFlow.Update;
 
@@ -36,8 +34,8 @@ internal sealed class UpdateStep(
 
     public override async Task CancelAsync(string id)
     {
-        foreach (var run in new[] { id + BasisSuffix, id })
-            await AwaitedWork.CancelAsync(grains.GetGrain<ITrainingRunGrain>(run), Time);
+        foreach (var run in new[] { id + BasisSuffix, id, id + ConstantSuffix })
+            await trainings.CancelAsync(run);
     }
 
     protected override async Task<StepResult> RunAsync(
@@ -47,59 +45,35 @@ internal sealed class UpdateStep(
         CancellationToken stop
     )
     {
-        var champion = cycle.Champion.Version.Id;
-        var run = await grains.GetGrain<ITrainingRunGrain>(call.Id).GetAsync(stop);
-        string? note = null;
-        if (run is null)
-        {
-            cycle = await Cycles.ChangeAsync(
+        var isResumed = await trainings.ExistsAsync(call.Id, stop);
+        if (!isResumed)
+            cycle = await ChangeAsync(
                 cycle,
-                state => StalledUpdates.Review(state, cycle.Snapshot, champion, Time.GetUtcNow()),
+                state => UpdateRules.Review(cycle with { State = state }, Time.GetUtcNow()),
                 stop
             );
-            await Cycles.PublishAlertsAsync(cycle.Model, cycle.State, stop);
-            var rows = await datasets.FindAsync(cycle.Dataset, version: null, stop)
-                ?? throw new InvalidInputException(
-                    $"The dataset '{cycle.Dataset}' was not found. Run the step '{RetrainingFlow.Collect}' first."
-                );
-            var flaw = await FindFlawAsync(cycle, cycle.Champion.Version, stop);
-            if (await FindObstacleAsync(cycle, rows, flaw, stop) is { } obstacle)
-                return Describe(new { trained = false }, [obstacle]);
 
-            cycle = await Cycles.ChangeAsync(
-                cycle,
-                state =>
-                    state with
-                    {
-                        Progress = state.Progress with { Attempts = state.Progress.Attempts + 1 },
-                    },
-                stop
-            );
-            var isOwn = cycle.Champion.Version.Lineage.Dataset!.Value.Name == cycle.Dataset;
-            var start =
-                isOwn && flaw is null ? champion : await PrepareBasisAsync(call, cycle, rows, stop);
-            note = flaw is null ? null : $"Trained from scratch, because {champion} {flaw}.";
-            run = await SubmitAsync(
-                call,
-                call.Id,
-                start is { } basis
-                    ? CycleConfigs.OfUpdate(cycle.Champion, rows, basis)
-                    : await WriteTrainingAsync(cycle, rows, stop),
-                stop
-            );
+        var rules = await ReadRulesAsync(call, cycle, stop);
+        if (!isResumed)
+        {
+            if (rules.FindObstacle() is { } obstacle)
+                return Describe(new { trained = false }, [obstacle]);
+            await Cycles.ChangeAsync(cycle, UpdateRules.Begin, stop);
         }
 
-        var trained = await FinishAsync(cycle, run, stop);
+        var trained = await trainings.TrainAsync(
+            call,
+            call.Id,
+            () => WriteConfigAsync(call, rules, stop),
+            stop
+        );
+        cycle = await Cycles.ChangeAsync(cycle, state => rules.Conclude(state, trained), stop);
 
         // The comparison would be with a version that someone has just chosen, perhaps to undo these very rows.
         var (_, served) = await Cycles.FindServedAsync(cycle.Model, stop);
-        cycle = await Cycles.ChangeAsync(
-            cycle,
-            state => state with { Progress = state.Progress with { Dataset = trained.Dataset } },
-            stop
-        );
-        if (served.Id.Version != cycle.State.Progress.Champion)
-            return Describe(
+        return served.Id.Version == cycle.State.Progress.Champion
+            ? await JudgeAsync(call, rules, trained, stop)
+            : Describe(
                 new { trained = false },
                 [
                     Invariant(
@@ -107,157 +81,187 @@ internal sealed class UpdateStep(
                     ),
                 ]
             );
+    }
 
-        var version = new ModelVersionId(cycle.Model, trained.Version);
-        return Describe(
+    private static StepResult HandOver(Cycle cycle, CycleVersion version, string? note) =>
+        Describe(
             new
             {
                 trained = true,
-                version,
-                run = call.Id,
-                dataset = run.Spec.Dataset,
+                version = new ModelVersionId(cycle.Model, version.Version),
+                run = version.Run,
+                dataset = new DatasetVersionId(cycle.Dataset, version.Dataset),
             },
             [note]
-        ) with
+        );
+
+    private async Task<Cycle> ChangeAsync(
+        Cycle cycle,
+        Func<RetrainingState, RetrainingState> change,
+        CancellationToken stop
+    )
+    {
+        cycle = await Cycles.ChangeAsync(cycle, change, stop);
+        await Cycles.PublishAlertsAsync(cycle.Model, cycle.State, stop);
+        return cycle;
+    }
+
+    private async Task<UpdateRules> ReadRulesAsync(
+        StepCall call,
+        Cycle cycle,
+        CancellationToken stop
+    )
+    {
+        var rows = await datasets.FindAsync(cycle.Dataset, version: null, stop)
+            ?? throw new InvalidInputException(
+                $"The dataset '{cycle.Dataset}' was not found. Run the step '{RetrainingFlow.Collect}' first."
+            );
+        var open = cycle.State.OpenVersion is { } version
+            ? await datasets.FindAsync(cycle.OpenDataset, version, stop)
+            : null;
+
+        // An erasure may have come since the rows were collected.
+        if (
+            cycle.State.Race.AgainstFirst.Rows > 0
+            && await race.FindFirstAsync(cycle, stop) is null
+        )
+            cycle = await Cycles.ChangeAsync(
+                cycle,
+                state => state with { Race = state.Race with { AgainstFirst = new() } },
+                stop
+            );
+
+        var traffic = await grains.GetGrain<IModelTrafficGrain>(cycle.Model).GetAsync(stop);
+        return new(cycle, rows, open)
+        {
+            IsRequested = call.IsManual,
+            HasCanary =
+                traffic.Canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) },
+            MayReplace = upgrade is null || !await upgrade.IsOpenAsync(stop),
+            HasErasedRows = await datasets.HasErasedRowsAsync(cycle.Champion.Version, stop),
+        };
+    }
+
+    private async Task<string> WriteConfigAsync(
+        StepCall call,
+        UpdateRules rules,
+        CancellationToken stop
+    )
+    {
+        var champion = rules.Cycle.Champion;
+        var start = rules.Continues
+            ? champion.Version.Id
+            : await PrepareBasisAsync(call, rules, stop);
+        return start is { } basis
+            ? CycleConfigs.OfUpdate(champion, rules.Rows, basis, rules.Open)
+            : await trainings.WriteTrainingAsync(rules.Cycle, rules.Rows, stop);
+    }
+
+    /// <summary>Returns a version that was trained from scratch, and has yet to learn the last rows or the open ones; null if there can be none.</summary>
+    private async Task<ModelVersionId?> PrepareBasisAsync(
+        StepCall call,
+        UpdateRules rules,
+        CancellationToken stop
+    )
+    {
+        var cycle = rules.Cycle;
+        if (
+            cycle.State.Progress.Basis is { } known
+            && await grains.GetGrain<IModelGrain>(cycle.Model).GetVersionAsync(known, stop)
+                is { } basis
+            && rules.CanReuse(basis, await datasets.HasErasedRowsAsync(basis, stop))
+        )
+            return basis.Id;
+
+        if (
+            rules.FindBasisRows() is not { } version
+            || await datasets.FindAsync(cycle.Dataset, version, stop) is not { } rows
+        )
+            return null;
+
+        var trained = await trainings.TrainAsync(
+            call,
+            call.Id + BasisSuffix,
+            () => trainings.WriteTrainingAsync(cycle, rows, stop),
+            stop
+        );
+        await Cycles.ChangeAsync(cycle, state => UpdateRules.RecordBasis(state, trained), stop);
+        return new ModelVersionId(cycle.Model, trained.Version);
+    }
+
+    private async Task<StepResult> JudgeAsync(
+        StepCall call,
+        UpdateRules rules,
+        CycleVersion trained,
+        CancellationToken stop
+    )
+    {
+        var cycle = rules.Cycle;
+        var candidate = new CandidateRules(rules, new(cycle.Model, trained.Version));
+        var verdict = candidate.FindComparison() is { } comparison
+            ? candidate.Judge(await versions.CompareAllAsync(comparison, stop))
+            : new();
+        if (verdict.Obstacle is { } obstacle)
+            return Describe(new { trained = false }, [obstacle]);
+        if (verdict.Replacement is not { } kind)
+            return HandOver(cycle, trained, rules.Note) with { By = $"run/{call.Id}" };
+
+        var replacement = trained;
+        try
+        {
+            if (kind is not ReplacementKind.Training)
+                replacement = await PrepareFallbackAsync(call, rules, candidate, kind, stop);
+        }
+        catch (InvalidInputException) when (kind is ReplacementKind.Constant)
+        {
+            // Trees do not accept every input and loss of a network. The training is then the best that there is.
+            kind = ReplacementKind.Training;
+        }
+
+        cycle = await ChangeAsync(
+            cycle,
+            state => candidate.Replace(state, kind, replacement, Time.GetUtcNow()),
+            stop
+        );
+        return HandOver(cycle, replacement, cycle.State.Race.Alert?.Message) with
         {
             By = $"run/{call.Id}",
         };
     }
 
-    /// <summary>Returns why nothing is trained, or null.</summary>
-    private async Task<string?> FindObstacleAsync(
-        Cycle cycle,
-        DatasetManifest rows,
-        string? flaw,
+    private async Task<CycleVersion> PrepareFallbackAsync(
+        StepCall call,
+        UpdateRules rules,
+        CandidateRules candidate,
+        ReplacementKind kind,
         CancellationToken stop
     )
     {
-        if (new ServingGate(cycle.Snapshot).FindSuspension(Cycles.Champion) is { } suspension)
-            return $"New rows wait, because {suspension}.";
+        var cycle = rules.Cycle;
+        if (kind is ReplacementKind.FirstVersion)
+        {
+            // The step then starts again, without this rival.
+            var first = await race.FindFirstAsync(cycle, stop)
+                ?? throw new ConflictException(
+                    $"The first version of '{cycle.Model}' was deleted, or an erasure has affected it."
+                );
+            return candidate.FindFallback(kind)
+                ?? await trainings.CopyAsync(call, call.Id + CopySuffix, first, rules.Rows, stop);
+        }
 
-        var learned = Math.Max(cycle.LearnedThrough, cycle.State.Progress.Dataset);
-        var needsRepair =
-            flaw is not null && rows.Id.Version > learned && OutcomeColumns.CountOutcomes(rows) > 0;
-        if (!needsRepair && rows.Shards.All(shard => shard.SinceVersion <= learned))
-            return $"There were no new rows to learn, so {cycle.Champion.Version.Id} stays.";
-
-        var added = rows.AddedAfter(cycle.LearnedThrough).Sum(range => range.Rows);
-        var previous = rows
-            .Shards.GetRuns()
-            .Where(run =>
-                run.SinceVersion == cycle.LearnedThrough
-                && run.SinceVersion > cycle.State.SourceCopy
-            )
-            .Sum(run => run.Rows);
-        if (
-            flaw is null
-            && added < Math.Min(MinBatchFraction * previous, cycle.State.CountNeeded(cycle.Policy))
-        )
-            return Invariant(
-                $"The new rows wait for more, because {cycle.Champion.Version.Id} has just learned {previous:N0} rows."
+        return
+            candidate.FindFallback(kind) is { } earlier
+            && await grains
+                .GetGrain<IModelGrain>(cycle.Model)
+                .GetVersionAsync(earlier.Version, stop)
+                is { } constant
+            && !await datasets.HasErasedRowsAsync(constant, stop)
+            ? earlier
+            : await trainings.TrainAsync(
+                call,
+                call.Id + ConstantSuffix,
+                () => Task.FromResult(CycleConfigs.OfConstant(cycle.Champion, rules.Rows)),
+                stop
             );
-
-        var traffic = await grains.GetGrain<IModelTrafficGrain>(cycle.Model).GetAsync(stop);
-        return traffic.Canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) }
-            ? "The new rows wait for the end of the canary release."
-            : null;
-    }
-
-    /// <summary>Returns what a version has learned that no update may continue from, or null.</summary>
-    private async Task<string?> FindFlawAsync(
-        Cycle cycle,
-        ModelVersionSnapshot version,
-        CancellationToken stop
-    )
-    {
-        if (version.Lineage.Dataset!.Value.Name != cycle.Dataset)
-            return null;
-        if (await datasets.HasErasedRowsAsync(version, stop))
-            return "has learned rows that were erased";
-        return cycle.State.CorrectedAt >= (version.Judged?.AsOf ?? version.CreatedAt)
-            ? "has learned many labels that were corrected"
-            : null;
-    }
-
-    /// <summary>Returns a version without the champion's flaws that has yet to learn the last rows; null if no dataset version lacks only those.</summary>
-    private async Task<ModelVersionId?> PrepareBasisAsync(
-        StepCall call,
-        Cycle cycle,
-        DatasetManifest rows,
-        CancellationToken stop
-    )
-    {
-        if (
-            cycle.State.Progress.Basis is { } known
-            && await grains.GetGrain<IModelGrain>(cycle.Model).GetVersionAsync(known, stop)
-                is { } basis
-            && await FindFlawAsync(cycle, basis, stop) is null
-            && rows.Shards.Any(shard => shard.SinceVersion > basis.Lineage.Dataset!.Value.Version)
-        )
-            return basis.Id;
-
-        if (
-            rows.Parent is not { } parent
-            || rows.Shards[^1].SinceVersion != rows.Id.Version
-            || parent < cycle.State.SourceCopy
-            || await datasets.FindAsync(cycle.Dataset, parent, stop) is not { } earlier
-        )
-            return null;
-
-        var id = call.Id + BasisSuffix;
-        var run = await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(stop)
-            ?? await SubmitAsync(call, id, await WriteTrainingAsync(cycle, earlier, stop), stop);
-        var trained = await FinishAsync(cycle, run, stop);
-        await Cycles.ChangeAsync(
-            cycle,
-            state => state with { Progress = state.Progress with { Basis = trained.Version } },
-            stop
-        );
-        return new ModelVersionId(cycle.Model, trained.Version);
-    }
-
-    private async Task<string> WriteTrainingAsync(
-        Cycle cycle,
-        DatasetManifest rows,
-        CancellationToken stop
-    )
-    {
-        var refit = CycleConfigs.OfTraining(cycle.Champion, rows, cycle.State.Config, refits: true);
-        try
-        {
-            await submission.RequirePlannableAsync(refit, _ => { }, stop);
-            return refit;
-        }
-        catch (InvalidInputException)
-        {
-            // Fine-tuned and distributed trainings cannot learn their held-out rows.
-            return CycleConfigs.OfTraining(cycle.Champion, rows, cycle.State.Config, refits: false);
-        }
-    }
-
-    private Task<TrainingRunSnapshot> SubmitAsync(
-        StepCall call,
-        string id,
-        string yaml,
-        CancellationToken stop
-    ) => submission.SubmitAsync(yaml, id, call.By, priority: 0, reuse: false, _ => { }, stop);
-
-    private async Task<CycleVersion> FinishAsync(
-        Cycle cycle,
-        TrainingRunSnapshot submitted,
-        CancellationToken stop
-    )
-    {
-        var run = await AwaitedWork.FinishAsync(grains, submitted, Time, stop);
-        if (run is not { Phase: TrainingRunPhase.Succeeded, Version: { } version })
-            throw new InvalidInputException(run?.Error ?? "the training run was cancelled");
-
-        var trained = new CycleVersion(version.Version, run.Spec.Dataset.Version, $"{run.Id}");
-        await Cycles.ChangeAsync(
-            cycle,
-            state => state with { Versions = [.. state.Versions.Union([trained])] },
-            stop
-        );
-        return trained;
     }
 }

@@ -2,9 +2,11 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Scoring;
+using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Work.Shards;
@@ -62,7 +64,11 @@ public sealed class ChunkScorer(
         if (scored.Count == 0)
             return new(chunk, []);
 
-        var stored = await shards.StoreAsync(Plan.Schema, scored, cancellationToken);
+        var stored = await shards.StoreAsync(
+            Plan.Schema,
+            Plan.Rows.MaxJoinedRows < int.MaxValue ? [.. BatchRows.Coalesce(scored)] : scored,
+            cancellationToken
+        );
         return new(
             chunk with
             {
@@ -72,6 +78,27 @@ public sealed class ChunkScorer(
             },
             await SummarizeAsync(scored, cancellationToken)
         );
+    }
+
+    /// <summary>Returns the rows that some chunks left out; null if there are none.</summary>
+    internal RejectedRows? FindRejected(
+        IEnumerable<(FileRange Rows, JobChunk Chunk)> chunks,
+        IReadOnlyList<string> key
+    )
+    {
+        var incomplete = chunks.Where(scored => scored.Chunk.Unanswered > 0).ToList();
+        var keys = new RejectedKeys(
+            shards,
+            artifacts,
+            [.. key.Select(name => Plan.Kept.First(column => column.Name == name))],
+            job.Spec.Split
+        );
+        return incomplete.Count == 0
+            ? null
+            : new(
+                [.. Plan.Schema.Skip(Plan.Kept.Count).Select(column => column.Name)],
+                keys.ReadAsync(incomplete)
+            );
     }
 
     /// <inheritdoc/>
@@ -92,8 +119,11 @@ public sealed class ChunkScorer(
         List<DatasetBatch> scored = [];
         var notes = Plan.Inputs.Note is { } match ? new JobNotes { ColumnMatch = match } : null;
         using var file = await artifacts.AcquireAsync(range.File, cancellationToken);
-        using var read = shards
-            .ReadRows(file.Path, Plan.Read, range.Skip, range.Rows, withLines: true)
+        using var read = BatchRows
+            .Limit(
+                shards.ReadRows(file.Path, Plan.Read, range.Skip, range.Rows, withLines: true),
+                Plan.Rows.MaxJoinedRows
+            )
             .GetEnumerator();
         while (await ScoringCalls.OffPoolAsync(read.MoveNext, cancellationToken))
         {

@@ -6,7 +6,6 @@ using OrleansMl.Core.Datasets.Parts;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Validation;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work.Shards;
 
@@ -18,7 +17,6 @@ public sealed class DatasetScoring(ShardJobs jobs)
     /// <summary>Runs the remainder of the job.</summary>
     /// <param name="job">The job's state at the start of the attempt.</param>
     /// <param name="earlier">The scores that the job appends to, if any.</param>
-    /// <param name="training">The columns of the model's training data, whose units are compared with the dataset's; empty if they are unknown.</param>
     /// <param name="report">Receives the results.</param>
     /// <param name="cancellationToken">Stops scoring after the current call.</param>
     /// <exception cref="InvalidInputException">No row can be scored.</exception>
@@ -27,7 +25,6 @@ public sealed class DatasetScoring(ShardJobs jobs)
         DatasetManifest manifest,
         DatasetManifest? earlier,
         ChunkScorer scorer,
-        IReadOnlyList<DatasetColumn> training,
         IScoringReport report,
         CancellationToken cancellationToken
     )
@@ -50,8 +47,6 @@ public sealed class DatasetScoring(ShardJobs jobs)
             if (chunk is null)
             {
                 chunk = scored.Chunk with { Index = chunks.Count };
-                if (chunks.Count == 0)
-                    chunk = AddUnitWarnings(chunk, manifest, plan, training);
                 await report.ChunkAsync(chunk, cancellationToken);
                 notes = RowNotes.Join(notes, chunk.Notes);
             }
@@ -77,6 +72,9 @@ public sealed class DatasetScoring(ShardJobs jobs)
                     Schema = plan.Schema,
                     Shards = [.. kept ?? [], .. added],
                 },
+                destination.Table is null
+                    ? null
+                    : scorer.FindRejected(RangesOf(spec, manifest).Zip(chunks), destination.Key),
                 cancellationToken
             );
         }
@@ -97,6 +95,15 @@ public sealed class DatasetScoring(ShardJobs jobs)
         };
     }
 
+    private static IEnumerable<FileRange> RangesOf(
+        InferenceJobSpec spec,
+        DatasetManifest manifest
+    ) =>
+        FileRange.Divide(
+            ScoringIncrements.RangesOf(manifest, spec.Increment?.After ?? 0),
+            spec.ChunkRows
+        );
+
     // A job uses one inference thread of each silo. A compute slot's models, and the order of prediction IDs, exist only here.
     private static ShardJob<InferenceJobSnapshot, ScoringChunk> Divide(
         InferenceJobSnapshot job,
@@ -110,11 +117,7 @@ public sealed class DatasetScoring(ShardJobs jobs)
                 Chunks = [],
             },
             [
-                .. FileRange
-                    .Divide(
-                        ScoringIncrements.RangesOf(manifest, job.Spec.Increment?.After ?? 0),
-                        job.Spec.ChunkRows
-                    )
+                .. RangesOf(job.Spec, manifest)
                     .Select(
                         (rows, index) =>
                             new ShardInput<ScoringChunk>(
@@ -130,24 +133,6 @@ public sealed class DatasetScoring(ShardJobs jobs)
             Role = scorer.Slot is null && !job.Spec.PredictionIds ? SiloRoles.Serve : null,
             MaxConcurrency = 1,
         };
-
-    private static JobChunk AddUnitWarnings(
-        JobChunk chunk,
-        DatasetManifest manifest,
-        ScoringPlan plan,
-        IReadOnlyList<DatasetColumn> training
-    ) =>
-        RecordedUnits.CompareWithTraining(
-            manifest,
-            training,
-            plan.Rows.Columns.Select(column => column.Name)
-        )
-            is { Count: > 0 } warnings
-            ? chunk with
-            {
-                Notes = (chunk.Notes ?? new JobNotes()) with { UnitWarnings = warnings },
-            }
-            : chunk;
 
     private static DatasetCommit CommitOf(
         InferenceJobSnapshot job,

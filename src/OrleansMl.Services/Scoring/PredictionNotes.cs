@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
 

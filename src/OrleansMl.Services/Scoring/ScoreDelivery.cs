@@ -49,6 +49,7 @@ public sealed class ScoreDelivery(
         string job,
         ScoringDestination destination,
         DatasetManifest scores,
+        RejectedRows? rejected,
         Func<Task> requireCurrent,
         CancellationToken cancellationToken
     )
@@ -59,7 +60,14 @@ public sealed class ScoreDelivery(
             Schema = ScoringDestinations.SelectColumns(destination, scores.Schema),
         };
         await RetryableAsync(
-            writer.WriteAsync(connection, destination, selected, requireCurrent, cancellationToken),
+            writer.WriteAsync(
+                connection,
+                destination,
+                selected,
+                rejected,
+                requireCurrent,
+                cancellationToken
+            ),
             cancellationToken
         );
     }

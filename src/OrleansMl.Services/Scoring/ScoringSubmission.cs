@@ -86,6 +86,7 @@ public sealed class ScoringSubmission(
         );
         if (
             spec.Output is null
+            || await ReadsCurrentFeaturesAsync(spec, cancellationToken)
             || await derivations.FindAsync(LineageNodeIds.HashOfScoring(spec), cancellationToken)
                 is not { } made
         )
@@ -132,6 +133,30 @@ public sealed class ScoringSubmission(
             },
             cancellationToken
         );
+    }
+
+    // Such features change without new data as events leave their windows.
+    private async Task<bool> ReadsCurrentFeaturesAsync(
+        InferenceJobSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
+        if (spec is not { FeatureSources: not null, Dataset: { } dataset })
+            return false;
+
+        var rows = await grains
+            .GetGrain<IDatasetGrain>(dataset.Name)
+            .GetVersionAsync(dataset.Version, cancellationToken)
+            ?? throw new NotFoundException($"Dataset {dataset} was not found.");
+        using var inputs = await signatures.OfRowsAsync(
+            spec.Model,
+            RowSource.Of(rows) with
+            {
+                AllowsOrder = true,
+            },
+            cancellationToken
+        );
+        return inputs.Join is { DependsOnCurrentTime: true };
     }
 
     private async Task<(IInferenceJobGrain Grain, InferenceJobSnapshot? Known)> FindAsync(

@@ -4,7 +4,6 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Serving.Routing;
-using OrleansMl.Core.Validation;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Scoring;
@@ -27,28 +26,7 @@ public static class TrainingDatasets
         return await DescribeAsync(grains, artifacts, snapshot, cancellationToken);
     }
 
-    /// <summary>Describes the columns whose unit in an evaluated dataset differs from that in a version's training data.</summary>
-    internal static async Task<IReadOnlyList<string>> CompareUnitsAsync(
-        IGrainFactory grains,
-        ILocalArtifacts? artifacts,
-        ModelVersionSnapshot version,
-        DatasetManifest evaluated,
-        IEnumerable<string> columns,
-        CancellationToken cancellationToken
-    )
-    {
-        if (evaluated.Id == version.Lineage.Dataset)
-            return [];
-
-        // A private dataset does not reveal its units.
-        return
-            await DescribeAsync(grains, artifacts, version, cancellationToken)
-                is { Policy: null } training
-            ? RecordedUnits.CompareWithTraining(evaluated, training.Schema, columns)
-            : [];
-    }
-
-    private static async Task<DatasetManifest?> DescribeAsync(
+    internal static async Task<DatasetManifest?> DescribeAsync(
         IGrainFactory grains,
         ILocalArtifacts? artifacts,
         ModelVersionSnapshot? version,

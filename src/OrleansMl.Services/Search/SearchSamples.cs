@@ -4,8 +4,8 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Validation;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
-using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Search;
 

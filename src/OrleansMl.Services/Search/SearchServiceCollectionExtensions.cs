@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
-using OrleansMl.Services.Training;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Search;

@@ -23,7 +23,8 @@ public sealed class SearchSetup(
     TimeDetection detection,
     TrainingStarts starts,
     TrainingEncoders encoders,
-    WorkerMemory? memory = null
+    WorkerMemory? memory = null,
+    IClusterUpgrade? upgrade = null
 )
 {
     /// <summary>The minimum row count for pruning trials.</summary>
@@ -55,7 +56,10 @@ public sealed class SearchSetup(
             cancellationToken
         );
         var pinned = await PinEncodersAsync(document, madeOf, cancellationToken);
-        document = document.WithEncoders(pinned);
+        document = document.WithEncoders(pinned) with
+        {
+            DefaultsRevision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken),
+        };
         var config = SearchSubject.ConfigOf(document, source);
         document = document with
         {
@@ -211,6 +215,7 @@ public sealed class SearchSetup(
         return SearchSubject.SpacesOf(
             SearchSampling.Apply(document, state).WithEncoders(state.Encoders) with
             {
+                DefaultsRevision = state.DefaultsRevision,
                 KeepsNumericIds = state.KeepsNumericIds,
                 Time = state.DetectedTime ?? document.Time,
                 Training = state.StartVersion is { } start

@@ -119,18 +119,20 @@ public sealed class SearchWork(
         TimeSpan Elapsed() => TimeSpan.FromSeconds(earlierSeconds) + time.GetElapsedTime(startedAt);
     }
 
-    /// <summary>Trials with other defaults cannot be continued or compared, but a configuration that they have led to can be trained.</summary>
+    /// <summary>Trials with unknown defaults cannot be continued or compared, but a configuration that they have led to can be trained.</summary>
     private async Task<SearchState> ResumeOrBeginAsync(
         WorkContext<SearchDocument, SearchState> work,
         CancellationToken stop
     )
     {
         if (
-            work.Checkpoint
-            is { DefaultsRevision: DefaultsRevisions.Current }
-                or { Configuration.Length: > 0 }
+            work.Checkpoint is { } reached
+            && (
+                DefaultsRevisions.IsKnown(reached.DefaultsRevision)
+                || reached.Configuration.Length > 0
+            )
         )
-            return work.Checkpoint;
+            return reached;
 
         var state = await beginning.FindAsync(work.Document, work.MadeOf, stop);
         return work.Checkpoint is null

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Validation;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
-using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Search;
 
@@ -25,6 +25,7 @@ public sealed class TimeDetection(BlockingRowReader rows)
         var check = new RowDependenceCheck(
             SearchSubject.PlanOf(document, dataset).Model,
             dataset,
+            document.Outcomes?.KnownAt,
             columns => rows.Read(dataset, columns, cancellationToken)
         );
         var found = await ScoringCalls.OffPoolAsync(check.FindTime, cancellationToken);

@@ -41,10 +41,15 @@ internal sealed class ReusableRuns(IGrainFactory grains, Derivations derivations
             return null;
 
         // An erasure changes a version's rows, but not its number.
-        var rows = await grains
-            .GetGrain<IDatasetGrain>(spec.Dataset.Name)
-            .DescribeVersionAsync(spec.Dataset.Version, cancellationToken);
-        return run.SubmittedAt < rows?.ErasedAt ? null : run;
+        foreach (var id in new[] { spec.Dataset, spec.OpenRows }.OfType<DatasetVersionId>())
+        {
+            var rows = await grains
+                .GetGrain<IDatasetGrain>(id.Name)
+                .DescribeVersionAsync(id.Version, cancellationToken);
+            if (run.SubmittedAt < rows?.ErasedAt)
+                return null;
+        }
+        return run;
     }
 
     /// <summary>Tries the text under which the model's latest training on this data was recorded, if the storage has respelled it.</summary>
@@ -81,6 +86,7 @@ internal sealed class ReusableRuns(IGrainFactory grains, Derivations derivations
             config,
             [
                 LineageNodeIds.Of(spec.Dataset),
+                .. spec.OpenRows is { } open ? [LineageNodeIds.Of(open)] : (string[])[],
                 .. spec.Start is { } start ? [LineageNodeIds.Of(start.Version)] : (string[])[],
                 .. (spec.Encoders ?? [])
                     .Select(encoder => LineageNodeIds.Of(encoder.Version))

@@ -13,6 +13,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Core.Training.WarmStart;
@@ -334,14 +335,17 @@ public sealed class RunSubmission(
             cancellationToken
         );
         var signature = PlanSignature.Of(plan.Model);
+        var spec = config.ToSpec(data.Rows.Id);
         return (
-            config.ToSpec(data.Rows.Id) with
+            spec with
             {
+                OpenRows = plan.LearnsOpenRows ? spec.OpenRows : null,
                 Accelerator = accelerator,
                 Data = CallerHints.AddTo(
                     data.RequirementOf(signature),
                     signature,
                     data.Rows,
+                    config.Outputs is [{ Type: FeatureType.Number } output] ? output.Column : null,
                     choseInputs: config.InputsExcept is not null,
                     isPrivate: plan.Privacy is not null
                 ),
@@ -370,6 +374,7 @@ public sealed class RunSubmission(
 
         var pinned = await encoders.PinWithInheritedAsync(config, cancellationToken);
         var (start, planned) = await encoders.UseAsync(pinned, PlanWithAsync, cancellationToken);
+        planned = await OpenDatasets.CheckAsync(grains, config, planned, data, cancellationToken);
         var used = config.EncoderReferences.Concat(
             planned.Model.Inputs.Select(input => input.FindEncoder()?.Version)
         );

@@ -1,7 +1,9 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search.ModelTypes;
 using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Operations;
 
@@ -13,7 +15,8 @@ public sealed class SubmissionDefaults(
     IGrainFactory grains,
     DataResolver resolver,
     PrivateSubmission privacy,
-    BlockingRowReader? rows = null
+    BlockingRowReader? rows = null,
+    IClusterUpgrade? upgrade = null
 )
 {
     /// <summary>Returns whether a model's default version takes an integer ID as a number. A version that took it as a category would break its callers.</summary>
@@ -29,14 +32,22 @@ public sealed class SubmissionDefaults(
             && record.Signature.Inputs.Any(RepeatedIds.IsNumeric);
     }
 
-    /// <summary>Replaces <c>model_type: auto</c>, decides whether integer IDs stay numbers, and prepares a private run.</summary>
+    /// <summary>Chooses the revision of the defaults, replaces <c>model_type: auto</c>, decides whether integer IDs stay numbers, and prepares a private run.</summary>
     internal async Task<TrainingConfig> ApplyAsync(
         TrainingConfig config,
         CancellationToken cancellationToken
     )
     {
+        var revision = await DefaultsRevisions.ChooseAsync(upgrade, cancellationToken);
+        if (
+            revision is DefaultsRevisions.Previous
+            && PreviousReleaseKeys.Adapt(config.Source) is var adapted
+            && adapted != config.Source
+        )
+            config = TrainingConfigParser.Parse(adapted);
         config = config with
         {
+            DefaultsRevision = revision,
             KeepsNumericIds =
                 config.InputsExcept is not null
                 && await ServesNumericIdsAsync(grains, config.Model, cancellationToken),

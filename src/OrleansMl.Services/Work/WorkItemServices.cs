@@ -13,7 +13,8 @@ internal sealed partial class WorkItemServices(
     PoolQueries pool,
     LongPoll polls,
     TimeProvider time,
-    ILogger<WorkItemServices> logger
+    ILogger<WorkItemServices> logger,
+    IClusterUpgrade? upgrade = null
 )
 {
     public ICatalog Catalog => catalog;
@@ -27,6 +28,8 @@ internal sealed partial class WorkItemServices(
     public TimeProvider Time => time;
 
     public ILogger Logger => logger;
+
+    public IClusterUpgrade? Upgrade => upgrade;
 
     /// <summary>Awaits a best-effort operation. Pool reconciliation or retention cleanup repairs a failure later.</summary>
     public async Task TryAsync(Task doing, WorkKey work)

@@ -8,13 +8,17 @@ internal static class ContentMd5
 {
     private const int BufferBytes = 1 << 17;
 
-    /// <summary>Returns the header for a stream's next bytes, and restores the stream's position.</summary>
-    public static async Task<string> ComputeAsync(
+    /// <summary>Returns the header for a stream's next bytes, and restores the stream's position. Null for a directory bucket, which rejects it.</summary>
+    public static async Task<string?> ComputeAsync(
+        string? bucket,
         Stream content,
         long bytes,
         CancellationToken cancellationToken
     )
     {
+        if (S3Clients.IsDirectoryBucket(bucket))
+            return null;
+
         var start = content.Position;
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
         using var buffer = MemoryPool<byte>.Shared.Rent(BufferBytes);

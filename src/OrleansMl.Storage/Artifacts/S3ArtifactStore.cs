@@ -42,6 +42,7 @@ internal sealed partial class S3ArtifactStore(
                 BucketName = options.Bucket,
                 Key = key,
                 MD5Digest = await ContentMd5.ComputeAsync(
+                    options.Bucket,
                     staged.OpenRead(),
                     staged.Bytes,
                     cancellationToken
@@ -110,7 +111,10 @@ internal sealed partial class S3ArtifactStore(
             new ListObjectsV2Request
             {
                 BucketName = options.Bucket,
-                Prefix = keyPrefix,
+                // The caller ignores other objects of the folder.
+                Prefix = S3Clients.IsDirectoryBucket(options.Bucket)
+                    ? keyPrefix[..(keyPrefix.LastIndexOf('/') + 1)]
+                    : keyPrefix,
                 ContinuationToken = marker,
             },
             cancellationToken
@@ -169,7 +173,12 @@ internal sealed partial class S3ArtifactStore(
                 var offset = parts.Count * PartBytes;
                 var bytes = Math.Min(PartBytes, staged.Bytes - offset);
                 content.Position = offset;
-                var digest = await ContentMd5.ComputeAsync(content, bytes, cancellationToken);
+                var digest = await ContentMd5.ComputeAsync(
+                    options.Bucket,
+                    content,
+                    bytes,
+                    cancellationToken
+                );
                 var sent = await s3.UploadPartAsync(
                     new UploadPartRequest
                     {

@@ -20,6 +20,14 @@ internal static class S3Clients
             : new AmazonS3Client(credentials, config);
     }
 
+    /// <summary>Recognizes a directory bucket (S3 Express One Zone), or its access point, by the suffix that Amazon reserves.</summary>
+    public static bool IsDirectoryBucket(string? name) =>
+        name is not null
+        && (
+            name.EndsWith("--x-s3", StringComparison.Ordinal)
+            || name.EndsWith("--xa-s3", StringComparison.Ordinal)
+        );
+
     public static AmazonS3Config Configure(S3ArtifactOptions options, TimeProvider time)
     {
         var config = new AmazonS3Config
@@ -37,6 +45,9 @@ internal static class S3Clients
             config.ServiceURL = endpoint.ToString();
             config.AuthenticationRegion = options.Region;
             config.ForcePathStyle = true;
+
+            // The SDK opens a directory bucket's session only on Amazon's own hosts.
+            config.DisableS3ExpressSessionAuth = true;
         }
         else
         {

@@ -80,6 +80,13 @@ internal sealed partial class BlobBucket(
         }
     }
 
+    // Azure lists by any prefix and in order, so the key itself comes first.
+    public async Task<BucketObject?> FindAsync(string key, CancellationToken cancellationToken) =>
+        await ListAsync(key, cancellationToken).FirstOrDefaultAsync(cancellationToken) is { } first
+        && first.Key == key
+            ? first
+            : null;
+
     public Task DownloadAsync(
         BucketObject listed,
         Stream target,

@@ -41,6 +41,24 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
         } while (page.IsTruncated is true);
     }
 
+    public Task<BucketObject?> FindAsync(string key, CancellationToken cancellationToken) =>
+        CallAsync<BucketObject?>($"read '{key}'", async () =>
+        {
+            try
+            {
+                var head = await client.GetObjectMetadataAsync(
+                    _bucket,
+                    _root + key,
+                    cancellationToken
+                );
+                return new BucketObject(key, head.ContentLength, head.ETag);
+            }
+            catch (AmazonS3Exception error) when (error.StatusCode is HttpStatusCode.NotFound)
+            {
+                return null;
+            }
+        });
+
     public Task DownloadAsync(
         BucketObject listed,
         Stream target,
@@ -117,7 +135,12 @@ internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) 
             Key = upload.Key,
             UploadId = upload.UploadId,
             PartNumber = number,
-            MD5Digest = await ContentMd5.ComputeAsync(content, content.Length, cancellationToken),
+            MD5Digest = await ContentMd5.ComputeAsync(
+                _bucket,
+                content,
+                content.Length,
+                cancellationToken
+            ),
             InputStream = content,
             UseChunkEncoding = false,
         };

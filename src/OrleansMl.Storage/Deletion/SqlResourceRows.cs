@@ -5,8 +5,10 @@ using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Mirroring;
+using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Serving;
+using OrleansMl.Storage.Serving.Predictions;
 
 namespace OrleansMl.Storage.Deletion;
 
@@ -28,8 +30,9 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
     // The trash decides when a run is purged, so the deletion time must never expire.
     private const string Never = "9223372036854775807";
 
+    private const string IsTrashedTopic = "EXISTS (SELECT 1 FROM oml_topic WHERE topic = @hidden)";
+
     private const string OfVersion = "model IN (@name, @hidden) AND version = @version";
-    private const string Predictions = "oml_quality_prediction";
     private const string Sums = "oml_quality_sums";
     private const string Retraining = "oml_retraining";
 
@@ -45,7 +48,6 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
     private static readonly string[] PurgeVersion =
     [
         .. DeleteFrom([.. OutcomeTables, "oml_registered_version"], OfVersion),
-        $"DELETE FROM {Predictions} WHERE {OfVersion} AND row_state IS NULL",
         $"DELETE FROM {Sums} WHERE {OfVersion} AND NOT (kind = '{QualitySumsRow.NameOf(SumsKind.Prediction)}' AND EXISTS (SELECT 1 FROM {Retraining} WHERE model = @name))",
     ];
 
@@ -134,6 +136,16 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
 
     public async Task PurgeAsync(ResourceRef resource, CancellationToken cancellationToken)
     {
+        if (resource.Kind == DeletionKinds.Model && resource.Version() is { } version)
+            await PredictionSession.ChangeAllAsync(
+                database,
+                "delete predictions",
+                resource.Whole().Name,
+                new(RowKind.Untracked) { Version = version },
+                row => row.IsDeleted = true,
+                cancellationToken
+            );
+
         await RunAsync(
             resource,
             resource.Kind switch
@@ -153,13 +165,16 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
                     ],
                     "job = @name"
                 ),
+                // The partitions go first, which waits for an erasure or a migration that is writing the topic's blocks.
                 DeletionKinds.Topic =>
                 [
+                    "DELETE FROM oml_event_partition WHERE topic = @hidden",
+                    $"DELETE FROM oml_block WHERE stream = '{EventBlocks.StreamPrefix}' || @name AND {IsTrashedTopic}",
                     .. DeleteFrom(
                         ["oml_event", "oml_event_id"],
-                        "topic = @name AND EXISTS (SELECT 1 FROM oml_topic WHERE topic = @hidden)"
+                        $"topic = @name AND {IsTrashedTopic}"
                     ),
-                    .. DeleteFrom(["oml_event_partition", "oml_topic"], "topic = @hidden"),
+                    "DELETE FROM oml_topic WHERE topic = @hidden",
                 ],
                 DeletionKinds.TrackedRun =>
                 [
@@ -179,15 +194,18 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
             await tracking.PurgeAsync(DateTimeOffset.UnixEpoch, cancellationToken);
     }
 
-    public Task PurgeMonitoringAsync(string model, CancellationToken cancellationToken) =>
-        RunAsync(
+    public async Task PurgeMonitoringAsync(string model, CancellationToken cancellationToken)
+    {
+        await PredictionSession.PurgeAsync(database, model, cancellationToken);
+        await RunAsync(
             new(DeletionKinds.Model, model),
             [
-                .. DeleteFrom([.. OutcomeTables, Predictions, Sums, Retraining], "model = @name"),
+                .. DeleteFrom([.. OutcomeTables, Sums, Retraining], "model = @name"),
                 .. DeleteHistory($"{(int)HistoryScope.Model}, {(int)HistoryScope.Inputs}"),
             ],
             cancellationToken
         );
+    }
 
     public async Task<IReadOnlyList<string>> ListFileOwnersAsync(
         ResourceRef resource,

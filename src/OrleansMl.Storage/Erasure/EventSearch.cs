@@ -1,4 +1,5 @@
 using System.Data.Common;
+using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
@@ -11,15 +12,22 @@ namespace OrleansMl.Storage.Erasure;
 internal sealed class EventSearch(Database database, EventRows rows, string topic)
 {
     private const int EventsPerTransaction = 500;
-    private const string AtPosition = "topic = @topic AND part = @part AND position = @position";
 
-    public Task ReadAsync(Action<LoggedEvent> read, CancellationToken cancellationToken) =>
-        database.ScanAsync(
-            $"SELECT {EventRows.Columns} FROM oml_event WHERE topic = @topic UNION ALL SELECT {EventRows.Columns} FROM oml_event_dead WHERE topic = @topic",
+    public async Task ReadAsync(Action<LoggedEvent> read, CancellationToken cancellationToken)
+    {
+        await database.ScanAsync(
+            EventTables.Select("", withBodies: true),
+            row => EventTables.ReadEvents(row).ForEach(read),
+            cancellationToken,
+            EventTables.Bind(topic)
+        );
+        await database.ScanAsync(
+            $"SELECT {EventRows.Columns} FROM oml_event_dead WHERE topic = @topic",
             row => read(EventRows.Read(row)),
             cancellationToken,
             ("topic", topic)
         );
+    }
 
     public async Task<DatabaseFinding?> FindAsync(
         ITopicFilter filter,
@@ -61,35 +69,86 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
         CancellationToken cancellationToken
     )
     {
-        foreach (var batch in events.Chunk(EventsPerTransaction))
+        var windows = events
+            .GroupBy(each => (each.Partition, each.Position / EventsPerTransaction))
+            .Select(window =>
+                (window.Key.Partition, Positions: window.Select(each => each.Position).ToHashSet())
+            );
+        foreach (var (partition, positions) in windows)
             await database.TransactAsync(
                 "erase events",
-                (connection, token) => DeleteAsync(connection, batch, token),
+                (connection, token) => DeleteAsync(connection, partition, positions, token),
                 cancellationToken
             );
     }
 
     private async Task<int> DeleteAsync(
         DbConnection connection,
-        EventPosition[] events,
-        CancellationToken cancellationToken
+        int partition,
+        HashSet<long> positions,
+        CancellationToken token
     )
     {
-        await rows.LockAllAsync(connection, topic, cancellationToken);
-        foreach (var (partition, position) in events)
-            await connection.RunAsync(
-                $"""
-                UPDATE oml_event_partition SET bytes = bytes - coalesce((SELECT length(payload) FROM oml_event WHERE {AtPosition}), 0)
-                WHERE topic IN (@topic, '~' || @topic) AND part = @part;
-                DELETE FROM oml_event_id WHERE topic = @topic AND event_id = (SELECT event_id FROM oml_event WHERE {AtPosition});
-                DELETE FROM oml_event WHERE {AtPosition};
-                DELETE FROM oml_event_dead WHERE {AtPosition}
-                """,
-                cancellationToken,
-                ("topic", topic),
-                ("part", partition),
-                ("position", position)
+        await rows.LockAllAsync(connection, topic, token);
+        var stored = new PartitionEvents(connection, topic, partition);
+        var from = positions.Min();
+        var end = positions.Max() + 1;
+        while (
+            await stored.ReadAsync(from, end, EventsPerTransaction, token) is [.., var last] page
+        )
+        {
+            var erased = page.FindAll(each => positions.Contains(each.Position));
+            await ForgetAsync(
+                connection,
+                partition,
+                erased.ConvertAll(each => each.Message),
+                token
             );
-        return events.Length;
+            from = last.Position + 1;
+        }
+
+        foreach (var first in positions.Where(position => !positions.Contains(position - 1)))
+        {
+            var beyond = first + 1;
+            while (positions.Contains(beyond))
+                beyond++;
+            await stored.RemoveAsync(database, first, beyond, token);
+        }
+
+        return await connection.RunManyAsync(
+            "DELETE FROM oml_event_dead WHERE topic = @topic AND part = @part AND position = @position",
+            [
+                .. positions.Select(
+                    (string, object?)[] (position) =>
+                        [("topic", topic), ("part", partition), ("position", position)]
+                ),
+            ],
+            token
+        );
+    }
+
+    private async Task ForgetAsync(
+        DbConnection connection,
+        int partition,
+        List<EventMessage> erased,
+        CancellationToken token
+    )
+    {
+        await connection.RunAsync(
+            "UPDATE oml_event_partition SET bytes = bytes - @bytes WHERE topic IN (@topic, '~' || @topic) AND part = @part",
+            token,
+            ("topic", topic),
+            ("part", partition),
+            ("bytes", erased.Sum(message => (long)message.Data.Length))
+        );
+        await connection.RunManyAsync(
+            "DELETE FROM oml_event_id WHERE topic = @topic AND event_id = @id",
+            [
+                .. erased.Select(
+                    (string, object?)[] (message) => [("topic", topic), ("id", message.Id)]
+                ),
+            ],
+            token
+        );
     }
 }

@@ -115,15 +115,28 @@ internal sealed class SqlDatabaseSearch(Database database, EventRows events)
     public async Task<IReadOnlyList<string>> ListTopicsAsync(
         (string, string) eventTypes,
         CancellationToken cancellationToken
-    ) =>
-        await database.QueryAsync(
-            "list topics by their events",
-            "SELECT DISTINCT topic FROM oml_event WHERE event_type IN (@one, @other)",
-            row => row.GetString(0),
-            cancellationToken,
-            ("one", eventTypes.Item1),
-            ("other", eventTypes.Item2)
-        );
+    )
+    {
+        var (one, other) = eventTypes;
+        List<string> found = [];
+        foreach (var topic in await ListTopicsAsync(cancellationToken))
+        {
+            var hasType = await database.ExecuteAsync(
+                "list topics by their events",
+                (connection, token) =>
+                    EventTables.AnyAsync(
+                        connection,
+                        topic,
+                        head => head.Type == one || head.Type == other,
+                        token
+                    ),
+                cancellationToken
+            );
+            if (hasType)
+                found.Add(topic);
+        }
+        return found;
+    }
 
     public async Task<IReadOnlyList<TopicConsumer>> ListConsumersAsync(
         CancellationToken cancellationToken
@@ -174,10 +187,14 @@ internal sealed class SqlDatabaseSearch(Database database, EventRows events)
         CancellationToken cancellationToken
     ) => new PredictionSearch(database).DeleteAsync(model, predictions, cancellationToken);
 
-    public Task<IReadOnlyList<DatabaseFinding>> FindRowsAsync(
+    public async Task<IReadOnlyList<DatabaseFinding>> FindRowsAsync(
         Func<string?, ErasedValues?> valuesOf,
         CancellationToken cancellationToken
-    ) => new TableSearch(database, valuesOf).FindAsync(cancellationToken);
+    ) =>
+        [
+            .. await new TableSearch(database, valuesOf).FindAsync(cancellationToken),
+            .. await new PredictionSearch(database).FindAsync(valuesOf, cancellationToken),
+        ];
 
     // Orleans stores a key that looks like a GUID or a hexadecimal number in numeric columns; see NumericGrainKeys.
     private static string KeyOf(DbDataReader row, Dictionary<(string, string), string> spellings)

@@ -12,9 +12,6 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
     /// <summary>Whether a row that holds a value is deleted.</summary>
     public bool DeletesRows { get; init; }
 
-    /// <summary>The columns that other code searches.</summary>
-    public IReadOnlyList<string> Skipped { get; init; } = [];
-
     /// <summary>The columns to search, as SQL.</summary>
     public string Searched { get; init; } = "t.*";
 
@@ -26,7 +23,10 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
         table switch
         {
             "oml_artifact_chunk" or "oml_erasure" or "oml_event" or "oml_evaluation_record" => null,
-            "oml_learner_key" => null,
+            "oml_learner_key" or "oml_block" or "oml_block_index" or "oml_outcome_block" => null,
+            "oml_quality_prediction" => null,
+            // Its names are those of models, which have rules of their own.
+            "oml_stream" => null,
             // Its state holds sums over all keys, and first events that are erased with the keys.
             "oml_learner_range" => new("topic") { Searched = "grp" },
             // Offsets and sizes are not data, but could equal an erased number.
@@ -39,11 +39,6 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
             "oml_event_dead" => new("topic", "error") { Searched = "error" },
             "oml_event_group" => new("topic", "reason"),
             "oml_feedback" => new("model") { DeletesRows = true },
-            "oml_quality_prediction" => new("model")
-            {
-                DeletesRows = true,
-                Skipped = ["inputs", "row_key"],
-            },
             "oml_retraining" => new("model", "state") { Fields = JsonEraser.ProseFields },
             "oml_quality_window" or "oml_quality_experiment" or "oml_quality_sums" => new("model"),
             "oml_metric_point" => new("run"),

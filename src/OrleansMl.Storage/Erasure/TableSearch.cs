@@ -72,7 +72,7 @@ internal sealed class TableSearch(Database database, Func<string?, ErasedValues?
         {
             var column = row.GetName(i);
             var cell = row.GetValue(i);
-            if (rule.Skipped.Contains(column) || !Contains(values.Everywhere, cell))
+            if (!Contains(values.Everywhere, cell))
                 continue;
 
             var isOtherMatch = !Contains(values, cell);

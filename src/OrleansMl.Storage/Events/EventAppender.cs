@@ -37,7 +37,7 @@ internal sealed class EventAppender(Database database, TimeProvider time)
         CancellationToken token
     )
     {
-        var (spec, learner) = await ReadTopicAsync(connection, topic, token);
+        var (spec, learner, hasBlocks) = await ReadTopicAsync(connection, topic, token);
         AppendRequest[] requests = [.. batches.Select(each => Check(topic, spec, learner, each))];
         var valid = Array.FindAll(requests, request => request.Rejection is null);
         if (valid.Length == 0)
@@ -53,7 +53,16 @@ internal sealed class EventAppender(Database database, TimeProvider time)
         foreach (var request in valid)
             tail.Place(request, now);
 
-        if (!await EventInserts.TryRunAsync(database, connection, topic, tail.Appended, token))
+        if (
+            !await EventInserts.TryRunAsync(
+                database,
+                connection,
+                topic,
+                tail.Appended,
+                asRows: !hasBlocks,
+                token
+            )
+        )
         {
             _lastDuplicates[topic] = time.GetTimestamp();
             throw new EventIdRaceException();
@@ -90,15 +99,17 @@ internal sealed class EventAppender(Database database, TimeProvider time)
         };
     }
 
-    private async Task<(TopicSpec Spec, Lazy<LearnerSpec>? Learner)> ReadTopicAsync(
+    private async Task<(TopicSpec Spec, Lazy<LearnerSpec>? Learner, bool HasBlocks)> ReadTopicAsync(
         DbConnection connection,
         string topic,
         CancellationToken token
     )
     {
+        // The number of the blocks' migration is negative until the upgrade is finished. IClusterUpgrade would need a second connection.
         var select = new SqlStatement(
             """
-            SELECT spec, (SELECT learner FROM oml_event_group WHERE topic = @topic AND learner IS NOT NULL ORDER BY grp LIMIT 1)
+            SELECT spec, (SELECT learner FROM oml_event_group WHERE topic = @topic AND learner IS NOT NULL ORDER BY grp LIMIT 1),
+                EXISTS (SELECT 1 FROM oml_migration WHERE version = 127)
             FROM oml_topic WHERE topic = @topic AND topic NOT LIKE '~%'
             """,
             ("topic", topic)
@@ -106,15 +117,16 @@ internal sealed class EventAppender(Database database, TimeProvider time)
         var found = await database.QueryAsync(
             connection,
             select,
-            row => (row.GetString(0), row.GetValue(1) as string),
+            row => (row.GetString(0), row.GetValue(1) as string, row.GetBoolean(2)),
             token
         );
-        if (found is not [var (spec, learner)])
+        if (found is not [var (spec, learner, hasBlocks)])
             throw EventRows.NotFound(topic);
 
         return (
             DatabaseText.Parse<TopicSpec>(spec),
-            learner is null ? null : new(() => DatabaseText.Parse<LearnerSpec>(learner))
+            learner is null ? null : new(() => DatabaseText.Parse<LearnerSpec>(learner)),
+            hasBlocks
         );
     }
 

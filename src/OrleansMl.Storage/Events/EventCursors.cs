@@ -30,16 +30,9 @@ internal static class EventCursors
         var latest = await ReadLatestTimesAsync(connection, topic, start, token);
         foreach (var (partition, _) in latest.Where(each => each.Ticks > watermark))
         {
-            var lastRead = await connection.QueryAsync(
-                "SELECT position FROM oml_event WHERE topic = @topic AND part = @part AND position < @position AND published_ticks <= @ticks ORDER BY position DESC LIMIT 1",
-                row => row.GetInt64(0) + 1,
-                token,
-                ("topic", topic),
-                ("part", partition),
-                ("position", start[partition]),
-                ("ticks", watermark)
-            );
-            start[partition] = lastRead.FirstOrDefault(partitions[partition].First);
+            var stored = new PartitionEvents(connection, topic, partition);
+            var lastRead = await stored.FindLastUntilAsync(start[partition], watermark, token);
+            start[partition] = (lastRead + 1) ?? partitions[partition].First;
         }
         return start;
     }
@@ -60,29 +53,37 @@ internal static class EventCursors
     }
 
     /// <summary>Returns when the last event before each partition's position was published, in one statement.</summary>
-    private static Task<List<(int Partition, long Ticks)>> ReadLatestTimesAsync(
+    private static async Task<List<(int Partition, long Ticks)>> ReadLatestTimesAsync(
         DbConnection connection,
         string topic,
         IReadOnlyList<long> positions,
         CancellationToken token
-    ) =>
-        connection.QueryAsync(
-            string.Join(
-                " UNION ALL ",
-                positions.Select(
-                    (_, i) =>
-                        Invariant(
-                            $"SELECT * FROM (SELECT part, published_ticks FROM oml_event WHERE topic = @topic AND part = {i} AND position < @p{i} ORDER BY position DESC LIMIT 1) AS last{i}"
-                        )
+    )
+    {
+        var selects = positions.Select(
+            (_, i) =>
+                EventTables.Select(
+                    Invariant($"WHERE part = {i} AND first < @p{i} ORDER BY first DESC LIMIT 1")
                 )
-            ),
-            row => (row.GetInt32(0), row.GetInt64(1)),
+        );
+        var candidates = await connection.QueryAsync(
+            string.Join(" UNION ALL ", selects),
+            row =>
+                EventTables.ReadHeads(row).Last(head => head.Position < positions[head.Partition]),
             token,
             [
-                ("topic", topic),
+                .. EventTables.Bind(topic),
                 .. positions.Select(
                     (string, object?) (position, i) => (Invariant($"p{i}"), position)
                 ),
             ]
         );
+        return
+        [
+            .. candidates.GroupBy(
+                head => head.Partition,
+                (partition, heads) => (partition, heads.MaxBy(head => head.Position).Ticks)
+            ),
+        ];
+    }
 }

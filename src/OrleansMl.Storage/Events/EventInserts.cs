@@ -1,7 +1,7 @@
 using System.Data.Common;
-using System.Runtime.InteropServices;
 using Npgsql;
 using OrleansMl.Core.Events;
+using OrleansMl.Storage.Blocks;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
@@ -12,19 +12,20 @@ internal static class EventInserts
     // COPY takes more round trips, and leaves an error in PostgreSQL's log for a duplicate.
     private const int MinCopied = 250;
 
+    /// <param name="asRows">Whether silos of release 0.8.0, which cannot read blocks, may still run.</param>
     /// <returns>False if the topic has one of the IDs. The transaction must then be rolled back.</returns>
     public static async Task<bool> TryRunAsync(
         Database database,
         DbConnection connection,
         string topic,
         List<LoggedEvent> events,
+        bool asRows,
         CancellationToken token
     )
     {
         if (events.Count == 0)
             return true;
 
-        // A partition's events are read together, so they share pages.
         IGrouping<int, LoggedEvent>[] partitions = [.. events.GroupBy(e => e.Partition)];
         LoggedEvent[] byPartition = [.. partitions.SelectMany(partition => partition)];
 
@@ -34,22 +35,19 @@ internal static class EventInserts
         var ticks = Array.ConvertAll(byId, e => e.PublishedAt.UtcTicks);
         Array.Sort(Array.ConvertAll(byId, e => e.Message.Id), byId, StringComparer.Ordinal);
 
+        var add = asRows
+            ? AddRows(topic, byPartition)
+            : BlockTable.Write(EventBlocks.StreamOf(topic), EventBlocks.Pack(byPartition));
         var advance = Advance(topic, partitions);
         if (events.Count < MinCopied || connection is not NpgsqlConnection server)
         {
-            SqlStatement[] all =
-            [
-                AddIds(topic, byId, ticks),
-                AddEvents(topic, byPartition),
-                advance,
-            ];
+            SqlStatement[] all = [AddIds(topic, byId, ticks), add, advance];
             return (await database.RunBatchAsync(connection, all, token))[0] == events.Count;
         }
 
         if (!await EventCopy.TryAddIdsAsync(server, topic, byId, ticks, token))
             return false;
-        await EventCopy.AddEventsAsync(server, topic, byPartition, token);
-        await database.RunBatchAsync(connection, [advance], token);
+        await database.RunBatchAsync(connection, [add, advance], token);
         return true;
     }
 
@@ -62,7 +60,7 @@ internal static class EventInserts
             Rows = [.. Places(events), ("ticks", ticks)],
         };
 
-    private static SqlStatement AddEvents(string topic, LoggedEvent[] events) =>
+    private static SqlStatement AddRows(string topic, LoggedEvent[] events) =>
         new(
             """
             INSERT INTO oml_event (topic, part, position, event_id, event_key, event_type, payload, is_json, published_ticks)
@@ -77,7 +75,7 @@ internal static class EventInserts
                 ("ticks", Array.ConvertAll(events, e => e.PublishedAt.UtcTicks)),
                 ("event_key", Array.ConvertAll(events, e => e.Message.Key)),
                 ("event_type", Array.ConvertAll(events, e => e.Message.Type)),
-                ("payload", Array.ConvertAll(events, e => AsArray(e.Message.Data))),
+                ("payload", Array.ConvertAll(events, e => e.Message.Data.ToArray())),
                 ("is_json", Array.ConvertAll(events, e => e.Message.IsJson)),
             ],
         };
@@ -105,9 +103,4 @@ internal static class EventInserts
             ("place", Array.ConvertAll(events, e => e.Position)),
             ("id", Array.ConvertAll(events, e => e.Message.Id)),
         ];
-
-    private static byte[] AsArray(ReadOnlyMemory<byte> data) =>
-        MemoryMarshal.TryGetArray(data, out var segment) && segment.Array!.Length == data.Length
-            ? segment.Array
-            : data.ToArray();
 }

@@ -6,13 +6,10 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
 
-/// <summary>Reads events and locks partitions on the caller's connection.</summary>
+/// <summary>Reads topics and dead letters, and locks partitions, on the caller's connection.</summary>
 internal sealed class EventRows(Database database)
 {
-    /// <summary>Maximum payload bytes per read. A full page of the largest events would exhaust memory.</summary>
-    public const int MaxReadBytes = 8 << 20;
-
-    /// <summary>The columns that <see cref="Read"/> expects, starting at ordinal 0.</summary>
+    /// <summary>The columns of a dead letter that <see cref="Read"/> expects, starting at ordinal 0.</summary>
     public const string Columns =
         "part, position, published_ticks, event_id, event_key, event_type, payload, is_json";
 
@@ -50,43 +47,11 @@ internal sealed class EventRows(Database database)
     public static NotFoundException NotFound(string topic) =>
         new($"Topic '{topic}' was not found. Create it with PUT /api/v1/topics/{topic}.");
 
-    /// <summary>Reads a partition's events starting at a position.</summary>
-    public static Task<List<LoggedEvent>> PageAsync(
-        DbConnection connection,
-        string topic,
-        int partition,
-        long from,
-        int max,
-        CancellationToken token
-    ) =>
-        connection.QueryAsync(
-            $"""
-            SELECT {Columns}
-            FROM (
-                SELECT {Columns}, sum(length(payload)) OVER (ORDER BY position) - length(payload) AS ahead
-                FROM (
-                    SELECT {Columns} FROM oml_event
-                    WHERE topic = @topic AND part = @part AND position >= @position
-                    ORDER BY position LIMIT @max
-                ) AS page
-            ) AS measured
-            WHERE ahead < @bytes
-            ORDER BY position
-            """,
-            Read,
-            token,
-            ("topic", topic),
-            ("part", partition),
-            ("position", from),
-            ("max", max),
-            ("bytes", (long)MaxReadBytes)
-        );
-
-    /// <summary>Locks all of a topic's partitions until the transaction ends, in the same lock order as appends.</summary>
+    /// <summary>Locks all of a topic's partitions until the transaction ends, in the same lock order as appends. The topic may be in the trash.</summary>
     public Task LockAllAsync(DbConnection connection, string topic, CancellationToken token) =>
         connection.QueryAsync(
             database.LockRow(
-                "SELECT part FROM oml_event_partition WHERE topic = @topic ORDER BY part"
+                "SELECT part FROM oml_event_partition WHERE topic IN (@topic, '~' || @topic) ORDER BY part"
             ),
             row => row.GetInt32(0),
             token,

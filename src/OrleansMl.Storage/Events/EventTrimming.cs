@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Globalization;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Storage.Operations;
@@ -50,9 +49,14 @@ internal sealed class EventTrimming(Database database, EventIdTrimming ids, Time
     {
         var partitions = await database.QueryAsync(
             "find events to trim",
-            """
+            $"""
             SELECT p.topic, p.part, p.first_position, p.next_position, p.bytes,
                 p.first_position < coalesce((SELECT min(c.position) FROM oml_event_cursor c WHERE c.topic = p.topic AND c.part = p.part), p.next_position),
+                (
+                    SELECT b.min_time FROM oml_block b
+                    WHERE b.stream = '{EventBlocks.StreamPrefix}' || p.topic AND b.part = p.part AND b.first >= p.first_position AND b.first < p.first_position + @max
+                    ORDER BY b.first LIMIT 1
+                ),
                 (
                     SELECT e.published_ticks FROM oml_event e
                     WHERE e.topic = p.topic AND e.part = p.part AND e.position >= p.first_position AND e.position < p.first_position + @max
@@ -70,7 +74,7 @@ internal sealed class EventTrimming(Database database, EventIdTrimming ids, Time
                         new(spec, FirstId: 0, row.GetInt64(2), row.GetInt64(3), row.GetInt64(4)),
                         HasConsumed: row.GetBoolean(5),
                         // Erased events leave a gap, which is trimmed whatever its age.
-                        OldestTicks: row.IsDBNull(6) ? 0 : row.GetInt64(6)
+                        OldestTicks: Enumerable.Min([row[6] as long?, row[7] as long?]) ?? 0
                     )
                     : null,
             cancellationToken,
@@ -148,102 +152,55 @@ internal sealed class EventTrimming(Database database, EventIdTrimming ids, Time
                         : Convert.ToInt64(consumed, CultureInfo.InvariantCulture),
                     first + MaxDeletions
                 );
-                var kept = await FirstKeptAsync(
-                    connection,
-                    topic,
-                    partition,
+                var stored = new PartitionEvents(connection, topic, partition);
+                var kept = FindKept(
                     usage with
                     {
                         First = first,
                         Next = next,
                         PayloadBytes = bytes,
                     },
-                    max,
-                    token
+                    await stored.ReadHeadsAsync(first, max, MaxDeletions, token),
+                    max
                 );
-                return kept <= first
-                    ? 0
-                    : await DeleteAsync(connection, topic, partition, (first, kept), token);
+                if (kept.First <= first)
+                    return 0;
+
+                await stored.RemoveAsync(database, first, kept.First, token);
+                await connection.RunAsync(
+                    "UPDATE oml_event_partition SET first_position = @kept, bytes = @bytes WHERE topic = @topic AND part = @part",
+                    token,
+                    ("topic", topic),
+                    ("part", partition),
+                    ("kept", kept.First),
+                    ("bytes", kept.PayloadBytes)
+                );
+                return kept.First - first;
             },
             cancellationToken
         );
 
-    // Finds the oldest event within both the age and size limits.
-    private async Task<long> FirstKeptAsync(
-        DbConnection connection,
-        string topic,
-        int partition,
-        PartitionUsage usage,
-        long most,
-        CancellationToken token
-    )
+    /// <summary>Returns the usage without those of the oldest events that exceed the age or size limit.</summary>
+    /// <param name="end">The end of the range that may be removed.</param>
+    private PartitionUsage FindKept(PartitionUsage usage, List<EventHead> oldest, long end)
     {
         var before = TicksBefore(usage.Spec.RetentionHours);
-        var events = await connection.QueryAsync(
-            "SELECT position, published_ticks, length(payload) FROM oml_event WHERE topic = @topic AND part = @part AND position >= @first AND position < @most ORDER BY position",
-            row =>
-                (
-                    Position: row.GetInt64(0),
-                    Ticks: row.GetInt64(1),
-                    Bytes: Convert.ToInt64(row.GetValue(2), CultureInfo.InvariantCulture)
-                ),
-            token,
-            ("topic", topic),
-            ("part", partition),
-            ("first", usage.First),
-            ("most", most)
-        );
-        // Erased events leave a gap, which can be longer than the range.
-        if (events.Count == 0)
-            return most;
-
-        foreach (var e in events)
+        foreach (var head in oldest)
         {
-            if (e.Ticks >= before && !usage.HasTooManyEvents)
-                break;
+            if (head.Ticks >= before && !usage.HasTooManyEvents)
+                return usage;
             usage = usage with
             {
-                First = e.Position + 1,
-                PayloadBytes = usage.PayloadBytes - e.Bytes,
+                First = head.Position + 1,
+                PayloadBytes = usage.PayloadBytes - head.Bytes,
             };
         }
-        return usage.First;
-    }
 
-    private static async Task<long> DeleteAsync(
-        DbConnection connection,
-        string topic,
-        int partition,
-        (long First, long Kept) range,
-        CancellationToken token
-    )
-    {
-        (string, object?)[] where =
-        [
-            ("topic", topic),
-            ("part", partition),
-            ("first", range.First),
-            ("kept", range.Kept),
-        ];
-        var bytes = Convert.ToInt64(
-            await connection.ScalarAsync(
-                "SELECT coalesce(sum(length(payload)), 0) FROM oml_event WHERE topic = @topic AND part = @part AND position >= @first AND position < @kept",
-                token,
-                where
-            ),
-            CultureInfo.InvariantCulture
-        );
-        await connection.RunAsync(
-            "DELETE FROM oml_event WHERE topic = @topic AND part = @part AND position >= @first AND position < @kept",
-            token,
-            where
-        );
-        await connection.RunAsync(
-            "UPDATE oml_event_partition SET first_position = @kept, bytes = bytes - @bytes WHERE topic = @topic AND part = @part",
-            token,
-            [.. where, ("bytes", bytes)]
-        );
-        return range.Kept - range.First;
+        // The rest of the range is a gap that erased events left.
+        return usage with
+        {
+            First = end,
+        };
     }
 
     private long TicksBefore(double hours) =>

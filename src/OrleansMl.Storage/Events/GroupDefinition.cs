@@ -66,14 +66,7 @@ internal sealed record GroupDefinition(GroupId Group, string Kind, string? Outpu
         if (siblings.Count > 0 || learner.Online.From != "earliest")
             return;
 
-        if (
-            await connection.ScalarAsync(
-                "SELECT 1 FROM oml_event WHERE topic = @topic AND event_key IS NULL LIMIT 1",
-                token,
-                ("topic", group.Topic)
-            )
-            is not null
-        )
+        if (await EventTables.AnyAsync(connection, group.Topic, head => !head.HasKey, token))
             throw new ConflictException(
                 $"Topic '{group.Topic}' has events without a key, so the events of one '{field}' are spread over its partitions. Set 'online.from: latest', or use a new topic. Once the learner exists, new events get their key from that field."
             );

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using OrleansMl.Core.Events;
-using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
 
@@ -21,11 +20,9 @@ internal static class OrderedEvents
         Dictionary<int, Queue<LoggedEvent>> pages = [];
         foreach (var (partition, count) in order.CountBy(partition => partition))
             pages[partition] = new(
-                await EventRows.PageAsync(
-                    connection,
-                    topic,
-                    partition,
+                await new PartitionEvents(connection, topic, partition).ReadAsync(
                     next[partition],
+                    ranges[partition].End,
                     count,
                     token
                 )
@@ -53,7 +50,7 @@ internal static class OrderedEvents
     )
     {
         PriorityQueue<
-            (int Partition, Queue<(long, long)> Later),
+            (int Partition, Queue<EventHead> Later),
             (long Ticks, long Position, int Partition)
         > heads = new();
         foreach (
@@ -62,14 +59,11 @@ internal static class OrderedEvents
                 .Where(range => range.Item.From < range.Item.End)
         )
         {
-            var times = await connection.QueryAsync(
-                "SELECT published_ticks, position FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position ORDER BY position LIMIT @max",
-                row => (row.GetInt64(0), row.GetInt64(1)),
-                token,
-                ("topic", topic),
-                ("part", partition),
-                ("position", from),
-                ("max", max)
+            var times = await new PartitionEvents(connection, topic, partition).ReadHeadsAsync(
+                from,
+                end,
+                max,
+                token
             );
 
             // The last events were erased.
@@ -87,7 +81,7 @@ internal static class OrderedEvents
 
         return order;
 
-        void Advance(int partition, Queue<(long Ticks, long Position)> times)
+        void Advance(int partition, Queue<EventHead> times)
         {
             if (times.TryDequeue(out var first))
                 heads.Enqueue((partition, times), (first.Ticks, first.Position, partition));

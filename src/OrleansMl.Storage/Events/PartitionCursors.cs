@@ -101,32 +101,32 @@ internal sealed class PartitionCursors(Database database)
         var cursor = await ReadAsync(connection, lease, locked: false, token);
 
         // An event wakes the consumers of all partitions, so most fetches find nothing.
-        if (await IsIdleAsync(connection, lease, cursor.Position, token))
+        var (end, hasRetries) = await FindWorkAsync(connection, lease, token);
+        if (end <= cursor.Position && !hasRetries)
             return new PartitionBatch(cursor.Position, cursor.Tries, [], []);
 
-        var retried = await connection.QueryAsync(
-            $"SELECT {EventRows.Columns} FROM oml_event_dead WHERE topic = @topic AND grp = @grp AND part = @part AND retrying = @yes ORDER BY position LIMIT @max",
-            EventRows.Read,
-            token,
-            [
-                .. GroupRows.Key(lease.Group),
-                ("part", lease.Partition),
-                ("yes", true),
-                ("max", Math.Min(max, MaxRetried)),
-            ]
-        );
-        var events = await EventRows.PageAsync(
-            connection,
-            lease.Group.Topic,
-            lease.Partition,
-            cursor.Position,
-            max,
-            token
-        );
+        var retried = !hasRetries
+            ? []
+            : await connection.QueryAsync(
+                $"SELECT {EventRows.Columns} FROM oml_event_dead WHERE topic = @topic AND grp = @grp AND part = @part AND retrying = @yes ORDER BY position LIMIT @max",
+                EventRows.Read,
+                token,
+                [
+                    .. GroupRows.Key(lease.Group),
+                    ("part", lease.Partition),
+                    ("yes", true),
+                    ("max", Math.Min(max, MaxRetried)),
+                ]
+            );
+        var stored = new PartitionEvents(connection, lease.Group.Topic, lease.Partition);
+        var events = await stored.ReadAsync(cursor.Position, end, max, token);
 
         // Erased events leave gaps, but consumers expect consecutive positions.
-        if (events.Count == 0 || events[0].Position > cursor.Position)
-            cursor = await SkipGapAsync(connection, lease, cursor, token);
+        var next = events is [var first, ..]
+            ? first.Position
+            : Math.Min(end, await stored.FindNextAsync(cursor.Position, token) ?? end);
+        if (next > cursor.Position)
+            cursor = await SkipGapAsync(connection, lease, (cursor.Position, next), token);
         return new PartitionBatch(
             cursor.Position,
             cursor.Tries,
@@ -135,51 +135,47 @@ internal sealed class PartitionCursors(Database database)
         );
     }
 
-    /// <summary>Returns whether a partition has neither events from a position on nor dead letters to retry.</summary>
-    private async Task<bool> IsIdleAsync(
+    /// <summary>Returns a partition's end, and whether it has dead letters to retry. A bridge's source has only the latter.</summary>
+    private async Task<(long End, bool HasRetries)> FindWorkAsync(
         DbConnection connection,
         PartitionLease lease,
-        long position,
         CancellationToken token
     )
     {
         var select = new SqlStatement(
             """
-            SELECT next_position FROM oml_event_partition WHERE topic = @topic AND part = @part
-            AND NOT EXISTS (SELECT 1 FROM oml_event_dead WHERE topic = @topic AND grp = @grp AND part = @part AND retrying)
+            SELECT coalesce((SELECT next_position FROM oml_event_partition WHERE topic = @topic AND part = @part), 0),
+                EXISTS (SELECT 1 FROM oml_event_dead WHERE topic = @topic AND grp = @grp AND part = @part AND retrying)
             """,
             [.. GroupRows.Key(lease.Group), ("part", lease.Partition)]
         );
-        var found = await database.QueryAsync(connection, select, row => row.GetInt64(0), token);
-        return found is [var end] && end <= position;
+        var found = await database.QueryAsync(
+            connection,
+            select,
+            row => (row.GetInt64(0), row.GetBoolean(1)),
+            token
+        );
+        return found[0];
     }
 
-    /// <summary>Moves a cursor to the next stored event, or else to the end of its partition.</summary>
-    public async Task<(long Position, int Tries)> SkipGapAsync(
+    /// <summary>Moves a cursor over positions without events, unless it has moved since it was read.</summary>
+    private async Task<(long Position, int Tries)> SkipGapAsync(
         DbConnection connection,
         PartitionLease lease,
-        (long Position, int Tries) cursor,
+        (long From, long End) gap,
         CancellationToken token
     )
     {
-        (string, object?)[] where =
-        [
-            .. GroupRows.Key(lease.Group),
-            ("part", lease.Partition),
-            ("position", cursor.Position),
-        ];
-        var next = await connection.ScalarAsync(
-            "SELECT coalesce((SELECT min(position) FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position), next_position) FROM oml_event_partition WHERE topic = @topic AND part = @part",
-            token,
-            where
-        );
-        if (next is not long position || position <= cursor.Position)
-            return cursor;
-
         await connection.RunAsync(
             "UPDATE oml_event_cursor SET position = @next, tries = 0, last_error = NULL WHERE topic = @topic AND grp = @grp AND part = @part AND position = @position AND fence = @fence",
             token,
-            [.. where, ("next", position), ("fence", lease.Fence)]
+            [
+                .. GroupRows.Key(lease.Group),
+                ("part", lease.Partition),
+                ("position", gap.From),
+                ("next", gap.End),
+                ("fence", lease.Fence),
+            ]
         );
         return await ReadAsync(connection, lease, locked: false, token);
     }

@@ -155,14 +155,8 @@ internal sealed class SqlEventLog(
                     if (next[i] >= partitions[i].Next)
                         continue;
                     var share = Math.Max(1, (max - events.Count) / waiting--);
-                    var page = await EventRows.PageAsync(
-                        connection,
-                        topic,
-                        i,
-                        next[i],
-                        share,
-                        token
-                    );
+                    var stored = new PartitionEvents(connection, topic, i);
+                    var page = await stored.ReadAsync(next[i], partitions[i].Next, share, token);
                     // A page is empty if the last events were erased.
                     next[i] = page.Count > 0 ? page[^1].Position + 1 : partitions[i].Next;
                     events.AddRange(page);
@@ -214,15 +208,21 @@ internal sealed class SqlEventLog(
         database.ExecuteAsync(
             "find an event",
             async (connection, token) =>
-                (
-                    await connection.QueryAsync(
-                        $"SELECT {EventRows.Columns} FROM oml_event WHERE topic = @topic AND (part, position) = (SELECT part, position FROM oml_event_id WHERE topic = @topic AND event_id = @id)",
-                        EventRows.Read,
-                        token,
-                        ("topic", topic),
-                        ("id", id)
+            {
+                var places = await connection.QueryAsync(
+                    "SELECT part, position FROM oml_event_id WHERE topic = @topic AND event_id = @id",
+                    row => (row.GetInt32(0), row.GetInt64(1)),
+                    token,
+                    ("topic", topic),
+                    ("id", id)
+                );
+                return places is [var (partition, position)]
+                    ? await new PartitionEvents(connection, topic, partition).FindAsync(
+                        position,
+                        token
                     )
-                ).FirstOrDefault(),
+                    : null;
+            },
             cancellationToken
         );
 
@@ -292,16 +292,10 @@ internal sealed class SqlEventLog(
             );
         var next = new long[partitions.Count];
         for (var i = 0; i < next.Length; i++)
-            next[i] = await connection.ScalarAsync(
-                "SELECT min(position) FROM oml_event WHERE topic = @topic AND part = @part AND published_ticks >= @ticks",
-                token,
-                ("topic", topic),
-                ("part", i),
-                ("ticks", at.UtcTicks)
-            )
-                is { } first
-                ? Convert.ToInt64(first, CultureInfo.InvariantCulture)
-                : partitions[i].Next;
+            next[i] = await new PartitionEvents(connection, topic, i).FindFirstSinceAsync(
+                at.UtcTicks,
+                token
+            ) ?? partitions[i].Next;
         return new TopicPosition(next);
     }
 

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Learners;
 using OrleansMl.Storage.Operations;
@@ -22,9 +21,6 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
         ON CONFLICT (topic, grp, part, entity) DO UPDATE SET events = excluded.events, gain = excluded.gain, arrival_ticks = excluded.arrival_ticks, state = excluded.state
         """;
     private const int MaxRetried = 200;
-
-    // Sorting is cheaper here than in the database. Small pages have large events, so they may be cut off and need its order.
-    private const int MinUnorderedPage = 100;
 
     // Keeps a statement's arrays below PostgreSQL's work_mem, beyond which it copies them to a file.
     private const int KeysPerBatch = 200;
@@ -74,7 +70,10 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
         database.ExecuteAsync<IReadOnlyList<LoggedEvent>>(
             "read a learner's events",
             async (connection, token) =>
-                await EventRows.PageAsync(connection, topic, partition, from, max, token),
+            {
+                var stored = new PartitionEvents(connection, topic, partition);
+                return await stored.ReadAsync(from, await stored.FindEndAsync(token), max, token);
+            },
             cancellationToken
         );
 
@@ -127,14 +126,14 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
                         return new RangePage(end, [], retried);
                 }
 
-                // Erased events can leave whole pages empty.
-                List<LoggedEvent> events = [];
-                for (
-                    var start = Math.Max(from, first);
-                    start < end && events.Count == 0;
-                    start += max
-                )
-                    events = await ReadEventsAsync(connection, lease, start, max, withIds, token);
+                var stored = new PartitionEvents(connection, lease.Group.Topic, lease.Partition);
+                var events = await stored.ReadAsync(
+                    Math.Max(from, first),
+                    end,
+                    max,
+                    token,
+                    withIds
+                );
                 return new RangePage(end, events, []);
             },
             cancellationToken
@@ -240,69 +239,7 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
     private static (string, object?)[] RangeOf(PartitionLease lease) =>
         [.. GroupRows.Key(lease.Group), ("part", lease.Partition)];
 
-    private static async Task<List<LoggedEvent>> ReadEventsAsync(
-        DbConnection connection,
-        PartitionLease lease,
-        long from,
-        int max,
-        bool withIds,
-        CancellationToken token
-    )
-    {
-        return await TryAsync(isOrdered: max < MinUnorderedPage)
-            ?? (await TryAsync(isOrdered: true))!;
-
-        Task<List<LoggedEvent>?> TryAsync(bool isOrdered) =>
-            TryReadEventsAsync(connection, lease, from, max, withIds, isOrdered, token);
-    }
-
-    // Reading is a large part of a learner's CPU time, and grows with each column.
-    // With a LIMIT instead of the upper bound, outdated statistics could make each page sort the whole backlog.
-    private static async Task<List<LoggedEvent>?> TryReadEventsAsync(
-        DbConnection connection,
-        PartitionLease lease,
-        long from,
-        int max,
-        bool withIds,
-        bool isOrdered,
-        CancellationToken token
-    )
-    {
-        await using var command = connection.CreateCommand(
-            $"SELECT position, published_ticks, payload, event_type{(withIds ? ", event_id" : "")} FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position AND position < @beyond{(isOrdered ? " ORDER BY position" : "")}",
-            ("topic", lease.Group.Topic),
-            ("part", lease.Partition),
-            ("position", from),
-            ("beyond", from + max)
-        );
-        await using var row = await command.ExecuteReaderAsync(token);
-
-        List<LoggedEvent> events = [];
-        var bytes = 0;
-        while (bytes < EventRows.MaxReadBytes && await row.ReadAsync(token))
-        {
-            // Reading the columns in their order spares the driver a search.
-            var position = row.GetInt64(0);
-            var published = EventRows.Time(row.GetInt64(1));
-            var message = new EventMessage
-            {
-                Data = (byte[])row.GetValue(2),
-                Type = row.GetString(3),
-                Id = withIds ? row.GetString(4) : "",
-            };
-            events.Add(new(lease.Partition, position, published, message));
-            bytes += message.Data.Length;
-        }
-
-        // An unordered page that was cut off may have gaps.
-        if (!isOrdered && bytes >= EventRows.MaxReadBytes)
-            return null;
-
-        events.Sort((left, right) => left.Position.CompareTo(right.Position));
-        return events;
-    }
-
-    // A fetched event lacks columns that its dead letter needs. It is gone if it was erased meanwhile.
+    // A fetched event lacks fields that its dead letter needs. It is gone if it was erased meanwhile.
     private static async Task<List<FailedEvent>> CompleteAsync(
         DbConnection connection,
         PartitionLease lease,
@@ -311,20 +248,10 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
     )
     {
         List<FailedEvent> complete = [];
+        var events = new PartitionEvents(connection, lease.Group.Topic, lease.Partition);
         foreach (var failed in dead)
         {
-            if (
-                await EventRows.PageAsync(
-                    connection,
-                    lease.Group.Topic,
-                    lease.Partition,
-                    failed.Event.Position,
-                    max: 1,
-                    token
-                )
-                    is [var stored]
-                && stored.Position == failed.Event.Position
-            )
+            if (await events.FindAsync(failed.Event.Position, token) is { } stored)
                 complete.Add(failed with { Event = stored });
         }
         return complete;

@@ -50,27 +50,48 @@ internal sealed class QualitySumsRow(string table, params (string Column, object
             ),
         };
 
-    /// <summary>Applies changes in the order of their keys, which avoids deadlocks.</summary>
+    /// <summary>Applies changes in two batches of statements. It locks the rows in the order of their keys, which avoids deadlocks.</summary>
+    /// <param name="mayPack">Whether no silo of release 0.8.0 can run, which would miss <see cref="PackedScores"/>.</param>
     public static async Task ApplyAsync(
-        DbConnection connection,
+        Func<IReadOnlyList<SqlStatement>, Task> run,
         string model,
         IEnumerable<QualityChange> changes,
-        CancellationToken cancellationToken
+        bool mayPack
     )
     {
         var byKey = changes
             .GroupBy(change => change.Key)
             .OrderBy(same => (same.Key.Kind, same.Key.Period, same.Key.Part, same.Key.Version))
-            .ThenBy(same => same.Key.Reference, StringComparer.Ordinal);
-        foreach (var same in byKey)
+            .ThenBy(same => same.Key.Reference, StringComparer.Ordinal)
+            .ToList();
+        if (byKey.Count == 0)
+            return;
+
+        var rows = byKey.ConvertAll(same => Of(model, same.Key));
+        List<MetricSums> sums = [];
+        await run(rows.ConvertAll(row => row.Lock(sums.Add)));
+        foreach (var (same, stored) in byKey.Zip(sums))
         {
-            var row = Of(model, same.Key);
-            var sums = await row.LockAsync(connection, cancellationToken);
             foreach (var change in same)
-                change.ApplyTo(sums);
-            await row.WriteAsync(connection, sums, cancellationToken);
+                change.ApplyTo(stored);
         }
+
+        await run([.. rows.Zip(sums, (row, changed) => row.Write(changed, mayPack))]);
     }
+
+    /// <summary>The same for infrequent writes.</summary>
+    public static Task ApplyAsync(
+        DbConnection connection,
+        string model,
+        IEnumerable<QualityChange> changes,
+        CancellationToken cancellationToken
+    ) =>
+        ApplyAsync(
+            batch => SqlStatement.RunAsync(connection, batch, canPrepare: false, cancellationToken),
+            model,
+            changes,
+            mayPack: false
+        );
 
     public static async Task<IReadOnlyList<StepSums>> ReadStepsAsync(
         Database database,
@@ -93,43 +114,45 @@ internal sealed class QualitySumsRow(string table, params (string Column, object
             ("experiment", experiment)
         );
 
-    public static MetricSums Parse(string json) =>
-        DatabaseText.Parse<Stored>(json).Sums ?? DatabaseText.Parse<QualityCounters>(json).ToSums();
+    public static MetricSums Parse(string json)
+    {
+        var (scores, sums) = DatabaseText.Parse<Stored>(json);
+        if (sums is null)
+            return DatabaseText.Parse<QualityCounters>(json).ToSums();
 
-    /// <summary>Creates the row or locks it until the commit, and returns its statistics.</summary>
-    public async Task<MetricSums> LockAsync(
-        DbConnection connection,
-        CancellationToken cancellationToken
-    )
+        if (scores is not null)
+            PackedScores.AddTo(sums, scores);
+        return sums;
+    }
+
+    /// <summary>Creates the row or locks it until the commit, and reads its statistics.</summary>
+    private SqlStatement Lock(Action<MetricSums> onSums)
     {
         var columns = string.Join(", ", key.Select(part => part.Column));
         var values = string.Join(", ", key.Select(part => $"@{part.Column}"));
-        var stored = await connection.QueryAsync(
+        return new(
             $"INSERT INTO {table} ({columns}, tally) VALUES ({values}, '{{}}') ON CONFLICT ({columns}) DO UPDATE SET tally = {table}.tally RETURNING tally",
-            row => Parse(row.GetString(0)),
-            cancellationToken,
             key
-        );
-        return stored[0];
+        )
+        {
+            OnRow = row => onSums(Parse(row.GetString(0))),
+        };
     }
 
     /// <summary>Writes the statistics, or deletes the row if they are empty.</summary>
-    public Task<int> WriteAsync(
-        DbConnection connection,
-        MetricSums sums,
-        CancellationToken cancellationToken
-    )
+    private SqlStatement Write(MetricSums sums, bool mayPack)
     {
+        var histogram = sums.ToHistogram();
+        var stored = new Stored(mayPack ? PackedScores.Take(histogram) : null, histogram);
         var where = string.Join(" AND ", key.Select(part => $"{part.Column} = @{part.Column}"));
         return OutcomeSums.CountPredictions(sums) == 0
-            ? connection.RunAsync($"DELETE FROM {table} WHERE {where}", cancellationToken, key)
-            : connection.RunAsync(
+            ? new($"DELETE FROM {table} WHERE {where}", key)
+            : new(
                 $"UPDATE {table} SET tally = @tally WHERE {where}",
-                cancellationToken,
-                [.. key, ("tally", DatabaseText.Json(new Stored(sums.ToHistogram())))]
+                [.. key, ("tally", DatabaseText.Json(stored))]
             );
     }
 
     /// <param name="Sums">Null in a new row, and in one that has only <see cref="QualityCounters"/>.</param>
-    private sealed record Stored(MetricSums? Sums = null);
+    private sealed record Stored(byte[]? PackedScores = null, MetricSums? Sums = null);
 }

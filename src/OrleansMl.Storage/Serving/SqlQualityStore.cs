@@ -1,15 +1,30 @@
 using System.Data.Common;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Serving.Predictions;
 
 namespace OrleansMl.Storage.Serving;
 
 /// <inheritdoc/>
-internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQualityStore
+internal sealed class SqlQualityStore(Database database, IClusterUpgrade upgrade, TimeProvider time)
+    : IQualityStore
 {
     private const int MaxGroupedOutcomes = 2_000;
+    private const int MaxGroupedPredictions = 4_000;
+
+    // Models share a few writers, so that many of them need neither many connections nor many flushes to disk.
+    private readonly int _writers = database is SqliteDatabase ? 1 : 4;
+
+    private readonly GroupedWrites<int, AddRequest, bool> _additions = new(
+        database,
+        time,
+        "store predictions",
+        MaxGroupedPredictions,
+        (connection, _, requests, token) => AddGroupAsync(database, connection, requests, token)
+    );
 
     private readonly GroupedWrites<
         (string Model, QualityPeriod Window),
@@ -23,18 +38,24 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
         (connection, _, requests, token) => JoinGroupAsync(database, connection, requests, token)
     );
 
-    public async Task<int> AddAsync(
-        JoinContext context,
+    public async Task AddAsync(
+        string model,
+        int windowSeconds,
         IReadOnlyList<LoggedPrediction> predictions,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            return await database.TransactAsync(
-                "store predictions",
-                (connection, token) =>
-                    new PredictionRows(database, connection, context).AddAsync(predictions, token),
+            await _additions.WriteAsync(
+                (int)((uint)StringComparer.Ordinal.GetHashCode(model) % _writers),
+                new(
+                    model,
+                    windowSeconds,
+                    predictions,
+                    await upgrade.IsOpenAsync(cancellationToken)
+                ),
+                predictions.Count,
                 cancellationToken
             );
         }
@@ -44,33 +65,15 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
         }
     }
 
-    public Task<JoinStatus[]> JoinAsync(
+    public async Task<JoinStatus[]> JoinAsync(
         JoinContext context,
         IReadOnlyList<GroundTruthOutcome> outcomes,
         CancellationToken cancellationToken
     ) =>
-        _joins.WriteAsync(
+        await _joins.WriteAsync(
             (context.Model, context.Window),
-            new JoinRequest(context, outcomes),
+            new JoinRequest(context, outcomes, await upgrade.IsOpenAsync(cancellationToken)),
             outcomes.Count,
-            cancellationToken
-        );
-
-    public Task<int> CorrectAsync(
-        JoinContext context,
-        IReadOnlyList<GroundTruthOutcome> outcomes,
-        CancellationToken cancellationToken
-    ) =>
-        database.TransactAsync(
-            "correct outcomes",
-            async (connection, token) =>
-            {
-                var statuses = await new PredictionRows(database, connection, context).ReviseAsync(
-                    [.. outcomes.Select(outcome => outcome with { IsCorrection = true })],
-                    token
-                );
-                return statuses.Count(status => status is JoinStatus.Corrected);
-            },
             cancellationToken
         );
 
@@ -184,50 +187,85 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
             ("begin", from)
         );
 
-    public Task ForgetAsync(
+    public async Task ForgetAsync(
         string model,
         DateTimeOffset before,
         int keep,
         long windowsBefore,
         CancellationToken cancellationToken
-    ) =>
-        database.TransactAsync(
-            "delete predictions",
-            async (connection, token) =>
-            {
-                var newest =
-                    keep == int.MaxValue
-                        ? null
-                        : await connection.ScalarAsync(
-                            "SELECT predicted_at FROM oml_quality_prediction WHERE model = @model ORDER BY predicted_at DESC LIMIT 1 OFFSET @keep",
-                            token,
-                            ("model", model),
-                            ("keep", (long)keep)
-                        );
-                var gone = await connection.RunAsync(
-                    "DELETE FROM oml_quality_prediction WHERE model = @model AND predicted_at < @before AND (row_state IS NULL OR row_state = 2)",
-                    token,
-                    ("model", model),
-                    (
-                        "before",
-                        Math.Max(
-                            before.ToUnixTimeMilliseconds(),
-                            newest is null ? long.MinValue : (long)newest + 1
-                        )
-                    )
+    )
+    {
+        const string What = "delete predictions";
+        var surplus =
+            keep == int.MaxValue
+                ? null
+                : await PredictionSession.ReadAsync(
+                    database,
+                    What,
+                    model,
+                    session => session.FindSurplusAsync(keep),
+                    cancellationToken
                 );
-                return gone
-                    + await connection.RunAsync(
-                        "DELETE FROM oml_quality_window WHERE model = @model AND window_begin < @begin",
-                        token,
-                        ("model", model),
-                        ("begin", windowsBefore)
-                    );
+        await PredictionSession.ChangeAllAsync(
+            database,
+            What,
+            model,
+            new(RowKind.Finished)
+            {
+                Before = Math.Max(before.ToUnixTimeMilliseconds(), surplus + 1 ?? long.MinValue),
             },
+            row => row.IsDeleted = true,
             cancellationToken
         );
+        await database.RunAsync(
+            "delete quality metrics",
+            "DELETE FROM oml_quality_window WHERE model = @model AND window_begin < @begin",
+            cancellationToken,
+            ("model", model),
+            ("begin", windowsBefore)
+        );
+    }
 
-    private static Task<JoinStatus[][]> JoinGroupAsync(
+    private static async Task<bool[]> AddGroupAsync(
+        Database database,
+        DbConnection connection,
+        IReadOnlyList<AddRequest> requests,
+        CancellationToken cancellationToken
+    )
+    {
+        // Every silo locks the models in this order.
+        foreach (
+            var (model, windowSeconds, predictions, isUpgrading) in requests.OrderBy(
+                request => request.Model,
+                StringComparer.Ordinal
+            )
+        )
+        {
+            var session = PredictionSession.ForAdding(
+                database,
+                connection,
+                model,
+                predictions.Count,
+                cancellationToken
+            );
+            var rows = await NewPredictions.FindAsync(session, predictions);
+            if (isUpgrading)
+                session.Earlier.Write(rows);
+            else
+                session.Blocks.Add(session.FirstPosition, rows);
+
+            await QualitySumsRow.ApplyAsync(
+                session.Sql.RunAsync,
+                model,
+                QualityChange.OfPredictions(rows.Select(row => row.Prediction), windowSeconds),
+                mayPack: !isUpgrading
+            );
+        }
+
+        return new bool[requests.Count];
+    }
+
+    private static async Task<JoinStatus[][]> JoinGroupAsync(
         Database database,
         DbConnection connection,
         IReadOnlyList<JoinRequest> requests,
@@ -239,9 +277,18 @@ internal sealed class SqlQualityStore(Database database, TimeProvider time) : IQ
             .DistinctBy(version => version.Key)
             .ToDictionary();
         var context = requests[0].Context with { Evaluators = evaluators };
-        return new PredictionRows(database, connection, context).JoinAsync(
-            requests,
+        var session = PredictionSession.ForChanging(
+            database,
+            connection,
+            context.Model,
+            positions: 0,
             cancellationToken
         );
+        var statuses = await new OutcomeJoin(
+            session,
+            context,
+            mayPack: !requests.Any(request => request.IsUpgrading)
+        ).JoinAsync([.. requests.SelectMany(request => request.Outcomes)]);
+        return GroupResults.Split(statuses, requests.Select(request => request.Outcomes.Count));
     }
 }

@@ -13,7 +13,10 @@ internal static class DocumentStateUpgrades
     public static void OfFeatureView(JsonObject view)
     {
         foreach (var version in ItemsOf(view["versions"]).Concat(ItemsOf(view["trashed"])))
+        {
             Rewrite(version, "document", DocumentUpgrade.OfFeatureView);
+            Rewrite(version, "document", InferredCorrectionsUpgrade.Apply);
+        }
     }
 
     public static void OfModel(JsonObject model) =>

@@ -47,13 +47,24 @@ internal sealed class YamlEditor
             Replace(scalar, change.Offset, change.Old, change.New);
     }
 
+    /// <summary>Adds a list of words after another entry.</summary>
+    public void AddList(
+        YamlMappingNode mapping,
+        string after,
+        string name,
+        params string[] items
+    ) =>
+        Add(mapping, after, name, quote =>
+            $"[{string.Join(", ", items.Select(item => quote + item + quote))}]"
+        );
+
     /// <summary>Adds an entry after another one, in the mapping's style.</summary>
-    public void AddList(YamlMappingNode mapping, string after, string name, params string[] items)
+    /// <param name="write">Returns the value's text, given the quote that the mapping puts around words.</param>
+    public void Add(YamlMappingNode mapping, string after, string name, Func<string, string> write)
     {
         var (key, value) = FindEntry(mapping, after)!.Value;
         var quote = key.Style is ScalarStyle.DoubleQuoted ? "\"" : "";
-        var entry =
-            $"{quote}{name}{quote}: [{string.Join(", ", items.Select(item => quote + item + quote))}]";
+        var entry = $"{quote}{name}{quote}: {write(quote)}";
         var end = value.Start.Index > key.Start.Index ? EndOf(value) : EndOfAlias(EndOf(key));
 
         if (mapping.Style is not YamlDotNet.Core.Events.MappingStyle.Flow)

@@ -5,6 +5,7 @@ The functions of this module are the methods of a `Client` that reads OML_URL an
 
 from . import _telemetry  # noqa: F401 (imported for its effect on the environment)
 from ._version import VERSION
+from .backtest_task import Backtest
 from .client import Client
 from .code_task import CodeTask
 from .dataset import Dataset
@@ -96,6 +97,7 @@ get_quality = _default.get_quality
 retrain = _default.retrain
 get_retraining = _default.get_retraining
 stop_retraining = _default.stop_retraining
+backtest = _default.backtest
 get_model = _default.get_model
 list_models = _default.list_models
 list_versions = _default.list_versions
@@ -122,6 +124,7 @@ unpin = _default.unpin
 
 __all__ = [
     "AuthenticationError",
+    "Backtest",
     "Client",
     "CodeTask",
     "ConflictError",
@@ -168,6 +171,7 @@ __all__ = [
     "apply_labeling",
     "apply_retention",
     "auto",
+    "backtest",
     "check_connection",
     "compare_runs",
     "copy_model",

@@ -34,7 +34,7 @@ class Hub(urllib.request.BaseHandler):
             raise InvalidInputError(f"HF_ENDPOINT: expected an http or https address, got '{self._endpoint}'.")
 
         self._retries = retries
-        self._given_token = os.environ.get("HF_TOKEN", "").strip()
+        self._given_token = (os.environ.get("HF_TOKEN") or os.environ.get("HUGGING_FACE_HUB_TOKEN", "")).strip()
         self._saved_token = "" if self._given_token else _read_saved_token()
         self._opener = urllib.request.build_opener(self)
 

@@ -22,7 +22,7 @@ _CONFIGURATION = re.compile(
     r"(added_tokens|config|config_sentence_transformers|modules|preprocessor_config|sentence_bert_config"
     r"|special_tokens_map|tokenizer|tokenizer_config|.*_Pooling/config)\.json|vocab\.txt|chat_template\.jinja"
 )
-_ADDRESS = re.compile(r"hf://(\w[\w.-]*/\w[\w.-]*)/?(?:@(\w\S*))?")
+_ADDRESS = re.compile(r"hf://(?:models/)?(\w[\w.-]*/\w[\w.-]*)/?(?:@(\w\S*))?")
 # No segment starts with a dot, so a listed file cannot be written outside the folder.
 _RELATIVE_PATH = re.compile(r"\w[\w .+-]*(/\w[\w .+-]*)*")
 _MAX_BYTES = 2**31

@@ -1,6 +1,7 @@
 """Reports the outcomes of predictions."""
 
 import json
+import uuid
 from collections.abc import Mapping, Sequence
 from typing import Any, TypeAlias
 
@@ -19,7 +20,7 @@ Column: TypeAlias = "str | pd.Series[Any] | npt.NDArray[Any] | Sequence[Any]"
 
 _PER_REQUEST = 1_000
 _GROUND_TRUTH = {"label", "actual", "spans"}
-_NO_OUTCOME = {"query", "key"}
+_NO_OUTCOME = {"query", "key", "id"}
 _NOT_RECORDED = {
     "skipped": "{} row(s) have no prediction ID or no outcome",
     "unknown": "{} outcome(s) have the wrong type or match no stored prediction",
@@ -79,6 +80,9 @@ def _outcomes_of(predictions: pd.DataFrame, fields: Mapping[str, Column]) -> lis
         known = {field: values[i] for field, values in columns.items() if values[i] is not None}
         if "unobservable" in known:
             known = {field: value for field, value in known.items() if field not in _GROUND_TRUTH}
+        # An ID keeps a retry from labeling the key's next case. A value counts once per ID, so it keeps its prediction's.
+        if "key" in subject and "value" not in known:
+            known.setdefault("id", uuid.uuid4().hex)
         if subject and set(known) - _NO_OUTCOME:
             outcomes.append(subject | known)
     return outcomes
@@ -114,7 +118,7 @@ def _values_of(field: str, column: Column, predictions: pd.DataFrame) -> list[An
 
     if field == "spans":
         return list(column)
-    if field == "key":
+    if field in ("key", "id"):
         return [_kept_columns.text_of(value) for value in column]
     if field == "unobservable":
         return [None if pd.isna(value) else _flag(field, value) or None for value in column]

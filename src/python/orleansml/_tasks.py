@@ -106,7 +106,7 @@ def list_ids(ids: Any) -> list[Any] | None:
 
 
 def _check_times(known: "pd.Index[Any]", steps: "pd.Index[Any]") -> None:
-    """Warns if the rows of `known`, which the server matches by position, are dated differently from the steps."""
+    """Rejects rows of `known`, which the server matches by position, that are dated differently from the steps."""
     if not isinstance(known, pd.DatetimeIndex) or not isinstance(steps, pd.DatetimeIndex):
         return
     if known.tz is None and steps.tz is not None:
@@ -115,14 +115,16 @@ def _check_times(known: "pd.Index[Any]", steps: "pd.Index[Any]") -> None:
     if steps.tz is None:
         known = known.tz_localize(None)
 
+    # The server skips the steps at which the series is closed, with their rows.
+    if len(known) > len(steps) and (len(known) < 3 or pd.infer_freq(known) is not None) and steps.isin(known).all():
+        return
+
     for dated, step in zip(known, steps, strict=False):
         if dated != step:
-            message = (
-                f"known: the row dated {dated} was used for the step at {step}. "
-                "Rows are matched by position, and the steps follow the last value of the history."
+            raise InvalidInputError(
+                f"known: the row dated {dated} would be used for the step at {step}. "
+                "Send one row per step, closed ones included, beginning after the last value of the history."
             )
-            warn(message, DataWarning)
-            return
 
 
 def _drop_missing(values: "pd.Series[Any]") -> "pd.Series[Any]":

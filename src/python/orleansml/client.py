@@ -1,6 +1,7 @@
 """The client."""
 
 from ._transport import Transport
+from .calls.backtests import BacktestCalls
 from .calls.bundles import BundleCalls
 from .calls.code import CodeCalls
 from .calls.deletion import DeletionCalls
@@ -17,6 +18,7 @@ from .calls.training import TrainingCalls
 
 
 class Client(
+    BacktestCalls,
     BundleCalls,
     CodeCalls,
     DeletionCalls,

@@ -50,13 +50,43 @@ class Retraining(Displayed):
 
     @property
     def pending_outcomes(self) -> int:
-        """The outcomes that the next cycle would turn into rows, counted up to 100,000."""
+        """The outcomes that have arrived or matured since the last cycle, counted up to 100,000."""
         return int(self.raw["pendingOutcomes"])
+
+    @property
+    def waiting_outcomes(self) -> int:
+        """The other outcomes that are no rows yet, because their predictions are not mature."""
+        return int(self.raw.get("waitingOutcomes", 0))
+
+    @property
+    def horizon_seconds(self) -> float | None:
+        """The estimated age of a prediction after which its outcome no longer arrives."""
+        return self.raw.get("horizonSeconds")
+
+    @property
+    def open_dataset(self) -> str | None:
+        """The dataset version with the young predictions that updates learn, if there are any."""
+        return self.raw.get("openDataset")
 
     @property
     def unknown_outcomes(self) -> int:
         """The reported outcomes whose prediction was unknown or too old."""
         return int(self.raw["unknownOutcomes"])
+
+    @property
+    def ambiguous_outcomes(self) -> int:
+        """The reports by key without an ID that counted as repeated, although their key had been predicted again."""
+        return int(self.raw.get("ambiguousOutcomes", 0))
+
+    @property
+    def lead_over_constant(self) -> float | None:
+        """The fraction by which the served loss on recent outcomes is below a constant's; None if it is unknown."""
+        return self.raw.get("leadOverConstant")
+
+    @property
+    def lead_over_first_version(self) -> float | None:
+        """Like `lead_over_constant`, for your own latest training."""
+        return self.raw.get("leadOverFirstVersion")
 
     def _title(self) -> str:
         return f"{self.raw['model']}: {self.summary}"

@@ -13,7 +13,7 @@ class SqlQuery:
     """The rows of a SELECT statement.
 
     A sync needs a `cursor`: an integer, date or timestamp column that grows as rows are added. `key` names the columns
-    that distinguish rows with the same cursor value. The newest `lookback` rows (10,000) are checked for late arrivals.
+    that identify a row, so that an update replaces it. The newest `lookback` rows (10,000) are checked for changes.
     """
 
     connection: str

@@ -189,7 +189,7 @@ public sealed partial class DocumentationTests
                 .Matches(line)
                 .Select(match => match.Value.Trim('\'', '"'))
                 .TakeWhile(word =>
-                    word is not ("|" or "&&" or "||" or ";" or ">" or "&") && word[0] != '#'
+                    word is not ("|" or "&&" or "||" or ";" or ">" or "&" or ['#', ..])
                 ),
         ];
 

@@ -101,10 +101,13 @@ internal sealed class EventsBench(
                         $"{load.Title}, JetStream",
                         $"install {JetStreamPeer.Program}"
                     )
-                    : BenchRow.Measured(
-                        $"{load.Title}, {jetStream.Title}",
+                    : BenchRow.Against(
+                        $"{load.Title}, beside {jetStream.Title}",
                         PerCpuSecond,
-                        BenchRow.Median(Counted(peer, rate))
+                        Counted(now, rate),
+                        Counted(peer, rate),
+                        largerIsBetter: true,
+                        limit: load == EventLoad.Batches ? 1 : 1.0 / 3
                     )
             );
         return rows;

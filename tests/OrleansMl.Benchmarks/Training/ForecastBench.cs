@@ -4,8 +4,8 @@ using OrleansMl.Benchmarks.Operations;
 namespace OrleansMl.Benchmarks.Training;
 
 /// <summary>
-/// Compares one LightGBM model of M4's hourly series with mlforecast's, and measures how a run grows with the number of series.
-/// <c>--data</c> holds <c>Hourly-train.csv</c> and <c>Hourly-test.csv</c>, and <c>--only</c> is <c>m4</c> or <c>scale</c>.
+/// Compares one LightGBM model of M4's hourly series with mlforecast's, scores the intervals of intermittent series, and measures how
+/// a run grows with the number of series. <c>--data</c> holds the files, and <c>--only</c> is <c>m4</c>, <c>intermittent</c> or <c>scale</c>.
 /// </summary>
 internal static class ForecastBench
 {
@@ -17,6 +17,17 @@ internal static class ForecastBench
     [
         .. Enumerable.Range(1, 24),
         .. Enumerable.Range(2, 6).Select(day => 24 * day),
+    ];
+
+    private static readonly (
+        string File,
+        int Horizon,
+        Func<DateTime, int, DateTime> Step
+    )[] Intermittent =
+    [
+        ("carparts.csv", 12, (time, months) => time.AddMonths(months)),
+        ("raf.csv", 12, (time, months) => time.AddMonths(months)),
+        ("online-retail.csv", 28, (time, days) => time.AddDays(days)),
     ];
 
     public static async Task<BenchReport> RunAsync(
@@ -32,6 +43,9 @@ internal static class ForecastBench
             [
                 .. options.Only is null or "m4"
                     ? await CompareAsync(options, cancellationToken)
+                    : [],
+                .. options.Only is null or "intermittent"
+                    ? await ScoreIntervalsAsync(options, cancellationToken)
                     : [],
                 .. options.Only is null or "scale"
                     ? await ScaleAsync(options, cancellationToken)
@@ -117,6 +131,35 @@ internal static class ForecastBench
                 limit: 1.05
             ),
         ];
+    }
+
+    private static async Task<BenchRow[]> ScoreIntervalsAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        List<BenchRow> rows = [];
+        foreach (var (name, horizon, step) in Intermittent)
+        {
+            var file = Path.Combine(options.Data, name);
+            if (!File.Exists(file))
+            {
+                rows.Add(BenchRow.Skipped(name, "name a folder with this file with --data"));
+                continue;
+            }
+
+            var series = ForecastSeries.Read(file, horizon, step);
+            await using var silo = await BenchSilo.StartAsync(
+                BenchSilo.AllRoles,
+                cancellationToken
+            );
+            await ImportAsync(silo, series, "interval: 0.8", options.More, cancellationToken);
+            await ForecastAsync(silo, cancellationToken);
+            rows.AddRange(
+                IntermittentScores.Score(name, series, Path.Combine(silo.Folder, "output.csv"))
+            );
+        }
+        return [.. rows];
     }
 
     private static async Task<BenchRow[]> ScaleAsync(

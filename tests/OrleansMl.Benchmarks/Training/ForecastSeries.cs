@@ -2,13 +2,36 @@ using System.Globalization;
 
 namespace OrleansMl.Benchmarks.Training;
 
-/// <summary>Hourly series that end at the same time. The last values of each are held out.</summary>
+/// <summary>Series that end at the same time. The last values of each are held out.</summary>
 internal sealed class ForecastSeries(IReadOnlyList<double[]> series, int horizon)
 {
     private const int Season = 24;
     private static readonly DateTime End = new(2020, 1, 5, 0, 0, 0, DateTimeKind.Utc);
 
     public int Horizon => horizon;
+
+    public IReadOnlyList<double[]> Values => series;
+
+    /// <summary>Moves a time by some steps.</summary>
+    private Func<DateTime, int, DateTime> Step { get; init; } =
+        (time, hours) => time.AddHours(hours);
+
+    /// <summary>Reads a file without a header, which has the values of one series per line.</summary>
+    public static ForecastSeries Read(
+        string file,
+        int horizon,
+        Func<DateTime, int, DateTime> step
+    ) =>
+        new(
+            [
+                .. File.ReadLines(file)
+                    .Select(line => Array.ConvertAll(line.Split(','), TablesBench.Number)),
+            ],
+            horizon
+        )
+        {
+            Step = step,
+        };
 
     /// <summary>Reads M4's files of training and test values, which have one series per line.</summary>
     public static ForecastSeries ReadM4(string train, string test)
@@ -66,7 +89,7 @@ internal sealed class ForecastSeries(IReadOnlyList<double[]> series, int horizon
             foreach (var (i, value) in values.Index())
             {
                 var key = FormattableString.Invariant(
-                    $"{id},{End.AddHours(i + 1 - values.Length):yyyy-MM-dd HH:mm}"
+                    $"{id},{Step(End, i + 1 - values.Length):yyyy-MM-dd HH:mm}"
                 );
                 if (i < values.Length - horizon)
                     observed.WriteLine($"{key},{value.ToString(CultureInfo.InvariantCulture)}");

@@ -10,14 +10,15 @@ internal sealed class BaselineApp(Process process, DirectoryInfo folder) : IAsyn
 {
     public const string Name = "typed-app";
 
-    private const string Output = "tests/OrleansMl.Benchmarks/bin/Release/net11.0";
-    private const string Worker = "src/OrleansMl.Worker/bin/Release/net11.0/OrleansMl.Worker.dll";
-
-    /// <param name="checkout">A checkout whose benchmarks and silo are built.</param>
+    /// <param name="checkout">A checkout whose silo and worker are built.</param>
     public static BaselineApp Start(string checkout, int trainingRows)
     {
         var own = typeof(BaselineApp).Assembly.Location;
-        var libraries = new DirectoryInfo(Path.Combine(checkout, Output)).GetFileSystemInfos();
+        var libraries = FindOutput(checkout, "Silo")
+            .GetFiles("OrleansMl.*.dll")
+            .UnionBy(new DirectoryInfo(AppContext.BaseDirectory).GetFileSystemInfos(), entry =>
+                entry.Name
+            );
         var folder = Directory.CreateTempSubdirectory("oml-baseline-");
         foreach (var entry in libraries.Where(entry => entry.Name != Path.GetFileName(own)))
             File.CreateSymbolicLink(Path.Combine(folder.FullName, entry.Name), entry.FullName);
@@ -32,7 +33,13 @@ internal sealed class BaselineApp(Process process, DirectoryInfo folder) : IAsyn
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            Environment = { ["OrleansMl__Workers__Path"] = Path.Combine(checkout, Worker) },
+            Environment =
+            {
+                ["OrleansMl__Workers__Path"] = Path.Combine(
+                    FindOutput(checkout, "Worker").FullName,
+                    "OrleansMl.Worker.dll"
+                ),
+            },
         };
         return new BaselineApp(Process.Start(start)!, folder);
     }
@@ -71,6 +78,12 @@ internal sealed class BaselineApp(Process process, DirectoryInfo folder) : IAsyn
         process.Dispose();
         folder.Delete(recursive: true);
     }
+
+    // An earlier release has another target framework.
+    private static DirectoryInfo FindOutput(string checkout, string program) =>
+        new DirectoryInfo(Path.Combine(checkout, $"src/OrleansMl.{program}/bin/Release"))
+            .GetDirectories("net*")
+            .Single();
 
     private static async Task ServeAsync(int trainingRows)
     {

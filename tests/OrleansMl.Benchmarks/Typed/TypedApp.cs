@@ -7,7 +7,9 @@ using Orleans.Configuration;
 using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Client.Typed;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Hosting;
 using OrleansMl.Storage.Operations;
 
@@ -17,8 +19,10 @@ namespace OrleansMl.Benchmarks.Typed;
 internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
 {
     public const int Callers = 64;
+    public const string Model = "mixed";
 
-    private const string Model = "mixed";
+    private const int BatchRows = 500;
+    private const int BatchCallers = 4;
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
@@ -26,6 +30,8 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
     private IHost? _host;
     private bool _isTracking;
     private TypedLoop? _loop;
+    private long _bytesBeforeLoop;
+    private long _cases;
 
     /// <summary>The rows to predict, none of which was trained on.</summary>
     public static TypedRow[] Rows { get; } = TypedRow.Generate(10_000, seed: 2);
@@ -38,8 +44,11 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
 
     public static TypedRow[] GenerateTrainingRows(int count) => TypedRow.Generate(count, seed: 1);
 
-    /// <summary>Starts the silo, and trains the default model.</summary>
-    public async Task TrainAsync(int rows, CancellationToken cancellationToken)
+    /// <summary>Starts the silo with the application's own services.</summary>
+    public async Task StartAsync(
+        Action<IServiceCollection> add,
+        CancellationToken cancellationToken
+    )
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
@@ -52,13 +61,22 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
             silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = Deadline);
             silo.AddOrleansMl(ml =>
             {
-                ml.ConnectionString = database.ConnectionString;
+                // Without it, the silo has a SQLite database of its own.
+                ml.ConnectionString = database.SiloArguments is []
+                    ? null
+                    : database.ConnectionString;
                 ml.DataDirectory = _folder.FullName;
             });
         });
+        add(builder.Services);
         _host = builder.Build();
         await _host.StartAsync(cancellationToken);
+    }
 
+    /// <summary>Starts the silo, and trains the default model.</summary>
+    public async Task TrainAsync(int rows, CancellationToken cancellationToken)
+    {
+        await StartAsync(_ => { }, cancellationToken);
         await Get<OrleansMlContext>()
             .TrainAsync(
                 GenerateTrainingRows(rows),
@@ -69,12 +87,9 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
             );
     }
 
-    /// <summary>Turns continuous training on. Rounds with outcomes then last until those are rows, and the cycles have ended.</summary>
-    public Task StartLoopAsync(bool isDurable, CancellationToken cancellationToken)
-    {
-        _loop ??= new TypedLoop(Get<IGrainFactory>(), Model);
-        return _loop.StartAsync(isDurable, cancellationToken);
-    }
+    /// <summary>The bytes on disk per prediction of continuous training, with its outcome and the indexes.</summary>
+    public async Task<double> MeasureBytesAsync(CancellationToken cancellationToken) =>
+        (double)(await ReadBytesAsync(cancellationToken) - _bytesBeforeLoop) / _cases;
 
     public async Task<Stream> OpenModelAsync(CancellationToken cancellationToken)
     {
@@ -84,7 +99,7 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
         return await Get<IArtifactStore>().OpenReadAsync(version!.Onnx, null, cancellationToken);
     }
 
-    /// <summary>Measures calls until the database has all of them. Tracking stays on after its first round.</summary>
+    /// <summary>Measures calls until the database has all of them, or until all outcomes are rows and no cycle runs. Tracking and continuous training stay on.</summary>
     /// <exception cref="InvalidOperationException">A prediction or an outcome was not stored.</exception>
     public async Task<TypedCost> MeasureAsync(
         TypedWork work,
@@ -92,30 +107,41 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        if (work is TypedWork.Tracked or TypedWork.Both && !_isTracking)
+        if (work is TypedWork.Tracked && !_isTracking)
             await StartTrackingAsync(cancellationToken);
+        if (work is TypedWork.Cases or TypedWork.Batches && _loop is null)
+        {
+            _loop = new TypedLoop(Get<IGrainFactory>(), Model);
+            await _loop.StartAsync(minOutcomes: null, cancellationToken);
+            _bytesBeforeLoop = await ReadBytesAsync(cancellationToken);
+        }
 
         var grain = Get<IGrainFactory>().GetGrain<ITypedBenchGrain>(Model);
-        var since = TimeProvider.System.GetUtcNow();
+        var stored = await CountStoredAsync(cancellationToken);
         var compiled = JitInfo.GetCompilationTime();
         var server = database.ServerProcessorTime;
         var own = Environment.CpuUsage.TotalTime;
 
-        if (work is not TypedWork.Outcomes)
+        if (work is TypedWork.Untracked or TypedWork.Tracked or TypedWork.LoneCaller)
             Accuracy = (double)await grain.PredictAsync(count) / count;
+        if (work is TypedWork.Tracked)
+            await WaitUntilStoredAsync(stored + count, cancellationToken);
 
-        if (work is TypedWork.Tracked or TypedWork.Both)
-            await WaitUntilStoredAsync(count, since, cancellationToken);
-
-        if (
-            work is TypedWork.Outcomes or TypedWork.Both
-            && await grain.ReportAsync(count, Callers) is var accepted
-            && accepted != count
-        )
+        var accepted = work switch
+        {
+            TypedWork.Outcomes => await grain.ReportAsync(count, Callers),
+            TypedWork.Cases => await grain.RunCasesAsync(count, Callers, rowsPerCall: 1),
+            TypedWork.Batches => await grain.RunCasesAsync(count, BatchCallers, BatchRows),
+            _ => count,
+        };
+        if (accepted != count)
             throw new InvalidOperationException($"{accepted} of {count} outcomes were accepted.");
 
-        if (_loop is not null && work is TypedWork.Both)
-            await _loop.WaitForRowsAsync(count, cancellationToken);
+        if (work is TypedWork.Cases or TypedWork.Batches)
+        {
+            _cases += count;
+            await _loop!.WaitForRowsAsync(count, cancellationToken);
+        }
 
         return new TypedCost(
             (Environment.CpuUsage.TotalTime - own).TotalMicroseconds / count,
@@ -142,40 +168,49 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
     private async Task StartTrackingAsync(CancellationToken cancellationToken)
     {
         var ml = Get<OrleansMlContext>();
-        var since = TimeProvider.System.GetUtcNow();
         await ml.TrackOutcomesAsync(Model, cancellationToken);
 
         var predictor = ml.Predictor(Model, (TypedRow row) => row.Label);
         while ((await predictor.PredictAsync(Rows[0], cancellationToken)).Id is null)
             await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
-        await WaitUntilStoredAsync(1, since, cancellationToken);
+        await WaitUntilStoredAsync(1, cancellationToken);
         _isTracking = true;
     }
 
-    private async Task WaitUntilStoredAsync(
-        int count,
-        DateTimeOffset since,
-        CancellationToken cancellationToken
-    )
+    private async Task<long> ReadBytesAsync(CancellationToken cancellationToken) =>
+        (long)
+            (
+                await database.QueryAsync(
+                    "SELECT CAST(sum(pg_total_relation_size(relid)) AS bigint) FROM pg_stat_user_tables WHERE relname ~ 'block|quality_prediction'",
+                    cancellationToken
+                )
+            )[0];
+
+    private async Task<long> CountStoredAsync(CancellationToken cancellationToken) =>
+        (
+            await Get<IQualityStore>()
+                .ReadByPredictionAsync(
+                    Model,
+                    0,
+                    new QualityPolicy().WindowSeconds,
+                    cancellationToken
+                )
+        ).Sum(window => OutcomeSums.CountPredictions(window.Tally));
+
+    private async Task WaitUntilStoredAsync(long count, CancellationToken cancellationToken)
     {
         var began = Stopwatch.GetTimestamp();
         var stored = 0L;
         while (stored < count && Stopwatch.GetElapsedTime(began) < Deadline)
         {
             await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
-            var counts = await database.QueryAsync(
-                "SELECT count(*) FROM orleansml.oml_quality_prediction WHERE model = @model AND predicted_at >= @since",
-                cancellationToken,
-                ("model", Model),
-                ("since", since.ToUnixTimeMilliseconds())
-            );
-            stored = (long)counts[0];
+            stored = await CountStoredAsync(cancellationToken);
         }
 
         if (stored != count)
             throw new InvalidOperationException($"{stored} of {count} predictions were stored.");
     }
 
-    private T Get<T>()
+    public T Get<T>()
         where T : notnull => _host!.Services.GetRequiredService<T>();
 }

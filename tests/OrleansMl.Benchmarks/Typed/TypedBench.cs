@@ -6,6 +6,7 @@ namespace OrleansMl.Benchmarks.Typed;
 internal static class TypedBench
 {
     private const string Unit = "CPU µs";
+    private const string LoopPart = "loop";
     private const int MaxWarmUps = 3;
     private const double MaxCompilingFraction = 0.05;
 
@@ -17,47 +18,59 @@ internal static class TypedBench
         CancellationToken cancellationToken
     )
     {
+        if (options.Only is ShopBench.Part or ShopBench.KnownPart)
+            return await ShopBench.RunAsync(options, cancellationToken);
+
+        if (options.Only is OpenPredictionsBench.PostgreSqlPart or OpenPredictionsBench.SqlitePart)
+            return await OpenPredictionsBench.RunAsync(options, cancellationToken);
+
         var trainingRows = options.Scaled(10_000, min: 500);
         await using var app = await TypedApp.CreateAsync(cancellationToken);
         await app.TrainAsync(trainingRows, cancellationToken);
-        var untracked = await CompareWithFastTreeAsync(
-            app,
-            trainingRows,
-            options,
-            cancellationToken
-        );
-
         await using var baseline = options.Baseline is null
             ? null
             : BaselineApp.Start(options.Baseline, trainingRows);
-        List<BenchRow> rows =
-        [
-            untracked,
+        List<BenchRow> rows = [];
+        if (options.Only is not LoopPart)
+            rows.AddRange(
+                await CompareWithFastTreeAsync(app, trainingRows, options, cancellationToken),
+                await CompareWithBaselineAsync(
+                    "tracked prediction",
+                    TypedWork.Tracked,
+                    calls: 40_000,
+                    limit: 1.1
+                ),
+                await CompareWithBaselineAsync(
+                    $"outcome, {TypedApp.Callers} callers",
+                    TypedWork.Outcomes,
+                    calls: 8_192,
+                    limit: 1.1
+                )
+            );
+
+        const string Case =
+            "prediction and outcome by key, with continuous training and its cycles";
+        rows.AddRange(
             await CompareWithBaselineAsync(
-                "tracked prediction",
-                TypedWork.Tracked,
-                calls: 40_000,
-                limit: 1.1
-            ),
-            await CompareWithBaselineAsync(
-                $"outcome, {TypedApp.Callers} callers",
-                TypedWork.Outcomes,
-                calls: 8_192,
-                limit: 1.1
-            ),
-        ];
-        await app.StartLoopAsync(isDurable: false, cancellationToken);
-        rows.Add(
-            await CompareWithBaselineAsync(
-                "prediction and outcome, with continuous training and its cycles",
-                TypedWork.Both,
+                $"{Case}, {TypedApp.Callers} callers",
+                TypedWork.Cases,
                 calls: 20_000,
-                limit: 0.5
+                limit: 0.35
+            ),
+            await CompareWithBaselineAsync(
+                $"{Case}, in batches",
+                TypedWork.Batches,
+                calls: 40_000,
+                limit: 0.2
+            ),
+            BenchRow.Measured(
+                "their size on disk, with indexes",
+                "bytes",
+                await app.MeasureBytesAsync(cancellationToken)
             )
         );
-        await app.StartLoopAsync(isDurable: true, cancellationToken);
         var durable = await app.MeasureAsync(
-            TypedWork.Tracked,
+            TypedWork.LoneCaller,
             options.Scaled(2_000, min: 10),
             cancellationToken
         );
@@ -84,7 +97,7 @@ internal static class TypedBench
             return baseline is null
                 ? row with
                 {
-                    Note = $"{row.Note}; name a built checkout of f9d6a57 with --baseline",
+                    Note = $"{row.Note}; name a built checkout of 7808fc409 with --baseline",
                 }
                 : row;
         }

@@ -2,19 +2,27 @@ using OrleansMl.Contracts.Serving.Retraining;
 
 namespace OrleansMl.Benchmarks.Typed;
 
-/// <summary>Runs a model's continuous training, which the baseline lacks.</summary>
+/// <summary>Runs a model's continuous training with default settings and a key.</summary>
 internal sealed class TypedLoop(IGrainFactory grains, string model)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PolicyDelay = TimeSpan.FromSeconds(2);
 
     private long _rows;
 
     private IModelRetrainingGrain Grain => grains.GetGrain<IModelRetrainingGrain>(model);
 
-    public async Task StartAsync(bool isDurable, CancellationToken cancellationToken)
+    public async Task StartAsync(int? minOutcomes, CancellationToken cancellationToken)
     {
-        await Grain.StartAsync(new() { Durable = isDurable }, "bench", cancellationToken);
+        await Grain.StartAsync(
+            new() { Key = nameof(KeyedRow.Case), MinOutcomes = minOutcomes },
+            "bench",
+            cancellationToken
+        );
         await WaitForRowsAsync(0, cancellationToken);
+
+        // A predictor learns of the key when it next reads the model's description.
+        await Task.Delay(PolicyDelay, TimeProvider.System, cancellationToken);
     }
 
     /// <summary>Returns once further outcomes are rows, and no cycle is running.</summary>

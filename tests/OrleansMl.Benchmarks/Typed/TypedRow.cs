@@ -1,7 +1,7 @@
 namespace OrleansMl.Benchmarks.Typed;
 
 /// <summary>A row of the <see cref="MixedTable"/> as an application's class.</summary>
-internal sealed class TypedRow(MixedRow row)
+internal class TypedRow(MixedRow row)
 {
     public float N0 { get; set; } = row.Numbers[0];
     public float N1 { get; set; } = row.Numbers[1];

@@ -7,6 +7,12 @@ internal enum TypedWork
     Tracked,
     Outcomes,
 
-    /// <summary>Tracked predictions, and then the outcome of each.</summary>
-    Both,
+    /// <summary>With continuous training, concurrent callers predict single rows, and then report each outcome by its key.</summary>
+    Cases,
+
+    /// <summary>The same in batches.</summary>
+    Batches,
+
+    /// <summary>With continuous training, one caller predicts single rows.</summary>
+    LoneCaller,
 }

@@ -103,6 +103,69 @@ public sealed class KafkaBridgeTests : IAsyncLifetime
         Assert.All(messages, message => Assert.Equal(("k", "1"), (message.Key, message.Value)));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(16)]
+    public async Task A_compacted_topic_rejects_only_the_keyless_events(int keyless)
+    {
+        _kafka.DeleteTopic("Things");
+        _kafka.CreateTopic("Things", 1);
+        using var proxy = _kafka.Compact();
+        using var forwarder = CreateForwarder();
+        var events = Enumerable
+            .Range(0, 40)
+            .Select(n => new LoggedEvent(
+                n / 20,
+                n % 20,
+                PublishedAt,
+                new EventMessage
+                {
+                    Id = $"{n}",
+                    Key = n % 2 == 1 && n < 2 * keyless ? null : $"k{n / 20}",
+                    Data = Encoding.ASCII.GetBytes($"{n}"),
+                }
+            ))
+            .ToLookup(e => e.Message.Key is null);
+
+        var dead = await Task.WhenAll(
+            events
+                .SelectMany(each => each)
+                .OrderBy(e => e.Position)
+                .GroupBy(e => e.Partition)
+                .Select(batch => ConsumeAsync([.. batch]))
+        );
+
+        Assert.Equal(events[true], dead.SelectMany(each => each));
+        Assert.Equal(
+            events[false].Select(e => e.Message.Id),
+            _kafka
+                .Read("Things", 1)
+                .OrderBy(message => message.Key, StringComparer.Ordinal)
+                .Select(message => message.Value)
+        );
+
+        // Like the silo's consumers, this isolates the events of a rejected batch, and returns the dead letters.
+        async Task<List<LoggedEvent>> ConsumeAsync(LoggedEvent[] batch)
+        {
+            try
+            {
+                await forwarder.HandleAsync(_outgoing, batch, Token);
+                return [];
+            }
+            catch (InvalidInputException) when (batch.Length > 1)
+            {
+                List<LoggedEvent> rejected = [];
+                foreach (var single in batch)
+                    rejected.AddRange(await ConsumeAsync([single]));
+                return rejected;
+            }
+            catch (InvalidInputException)
+            {
+                return [.. batch];
+            }
+        }
+    }
+
     [Fact]
     public async Task Messages_arrive_once_and_in_key_order_across_a_restart_and_a_recreated_topic()
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Confluent.Kafka;
@@ -46,6 +47,8 @@ internal sealed class KafkaCluster : IDisposable
     private delegate void BrokerCall(nint cluster, int broker);
     private delegate int TopicCreation(nint cluster, string topic, int partitions, int replicas);
     private delegate int TopicDeletion(nint cluster, string topic);
+    private delegate int VersionRange(nint cluster, short api, short min, short max);
+    private delegate void BrokerAddress(nint cluster, int broker, string host, int port);
 
     public string Address { get; }
 
@@ -57,6 +60,25 @@ internal sealed class KafkaCluster : IDisposable
 
     public void DeleteTopic(string topic) =>
         Assert.Equal(0, Find<TopicDeletion>("rd_kafka_mock_topic_delete")(_cluster, topic));
+
+    /// <summary>Sends all clients through a proxy that rejects keyless records, as a compacted topic does.</summary>
+    public CompactingProxy Compact()
+    {
+        var proxy = new CompactingProxy(IPEndPoint.Parse(Address));
+        Find<VersionRange>("rd_kafka_mock_set_apiversion")(
+            _cluster,
+            CompactingProxy.Produce,
+            0,
+            CompactingProxy.ProduceVersion
+        );
+        Find<BrokerAddress>("rd_kafka_mock_broker_set_host_port")(
+            _cluster,
+            Broker,
+            "127.0.0.1",
+            proxy.Port
+        );
+        return proxy;
+    }
 
     public void Stop() => Find<BrokerCall>("rd_kafka_mock_broker_set_down")(_cluster, Broker);
 

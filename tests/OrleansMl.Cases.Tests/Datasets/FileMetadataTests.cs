@@ -44,16 +44,20 @@ public sealed class FileMetadataTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task An_integer_column_of_durations_keeps_the_files_unit_and_says_so()
+    public async Task An_integer_column_of_durations_keeps_the_files_unit_only_on_request()
     {
         // Release 0.2.0 stored every duration column like this.
         (
             await LoadAsync("import", "meta-raw", "dur-ns.parquet", "--column", "took=integer")
         ).Done();
 
-        var appended = (await LoadAsync("append", "meta-raw", "dur-ns.parquet")).Done();
+        var rejected = await LoadAsync("append", "meta-raw", "dur-s.parquet");
+        var appended = (
+            await LoadAsync("append", "meta-raw", "dur-ns.parquet", "--column", "took=integer")
+        ).Done();
 
-        Assert.Contains("Its values were kept in nanoseconds", appended.Out);
+        Assert.Contains("--column took=integer", rejected.Error);
+        Assert.Contains("is a duration, in nanoseconds", appended.Out);
         Assert.Equal(
             2,
             (await ValuesAsync("meta-raw", "took")).Count(value => value == "3600000000000")

@@ -35,7 +35,7 @@ public sealed class TopicConversionTests(CasesSilo silo) : FeatureCases(silo)
         await SaveAsync(
             "w-tills",
             """
-            { dataset: w-tills, topic: w-tills, keys: [shop], time: day, available_at: booked, where: status = 'paid',
+            { dataset: w-tills, topic: w-tills, keys: [shop], time: day, available_at: booked, corrections: true, where: status = 'paid',
               features: [amount, { name: total, value: amount, aggregation: sum }] }
             """
         );

@@ -29,9 +29,9 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Theory]
-    [InlineData("w-hour", "", "3")]
+    [InlineData("w-hour", "corrections: true,", "3")]
     [InlineData("w-hour-id", "event_id: [hour],", "1")]
-    [InlineData("w-hour-all", "corrections: false,", "4")]
+    [InlineData("w-hour-all", "", "4")]
     public async Task Events_that_share_key_and_time_count_unless_they_have_the_same_identity(
         string name,
         string option,

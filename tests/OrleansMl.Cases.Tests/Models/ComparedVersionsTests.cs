@@ -64,17 +64,13 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
         );
         (await silo.Oml("dataset", "import", "compared-pounds", pounds)).Done();
         Assert.Contains(
-            "For compared@1, column 'weight' has the unit 'lb'",
+            "column 'weight' has the unit 'lb'",
             (await SubmitAsync("evaluate", "{ model: compared@1, dataset: compared-pounds }"))
-                .Done()
-                .Out
+                .Ended(2)
+                .Error
         );
-        Assert.Contains(
-            "unit_mismatch",
-            (await silo.Oml("model", "report", "compared@1", "--data", "compared-pounds", "--json"))
-                .Done()
-                .Out
-        );
+        var report = await silo.Oml("model", "report", "compared@1", "--data", "compared-pounds");
+        Assert.Contains("column 'weight' has the unit 'lb'", report.Out + report.Error);
 
         // A barely trained model predicts near the mean, so squared error would wrongly favor it.
         await TrainAsync(

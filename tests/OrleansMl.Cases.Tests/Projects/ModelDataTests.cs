@@ -117,7 +117,7 @@ public sealed class ModelDataTests(ProjectsSilo silo)
         // The pattern covers a model 'shop.eta-held', whose outcomes would have the name of the held rows of 'shop.eta'.
         var other = await silo.CreateKeyAsync("other --role shop:operator --model shop.eta-*");
         var owner = await silo.CreateKeyAsync("eta --role shop:trainer --model shop.eta");
-        string[] owned = ["outcomes", "held-outcomes", "payloads", "rows"];
+        string[] owned = ["outcomes", "held-outcomes", "open-outcomes", "payloads", "rows"];
         await DenyChangesAsync();
 
         await owner.SucceedAsync("POST datasets/shop.trips/import-path", File);

@@ -133,7 +133,10 @@ public sealed class RowPredictionTests(CasesSilo silo)
         var answered = await silo.Oml("predict", "file-codes", "--file", rows);
 
         var lines = answered.Done().Out.Split("\r\n");
-        Assert.Equal("code,weight,remark,predicted_side,predicted_side_probability,note", lines[0]);
+        Assert.Equal(
+            "code,weight,remark,predicted_side,predicted_side_probability,predicted_side_probability_left,predicted_side_probability_right,note",
+            lines[0]
+        );
         // Values are unchanged, except for escaped spreadsheet formulas.
         Assert.StartsWith("204,10.20,\"'=1+1\",left,0.", lines[1]);
         Assert.StartsWith("315,,-2.5E-05,right,", lines[2]);
@@ -141,14 +144,13 @@ public sealed class RowPredictionTests(CasesSilo silo)
         Assert.StartsWith("Z9,+9.5,\"'-x\",", lines[3]);
         Assert.EndsWith(",training never saw 'Z9' in 'code'", lines[3]);
         Assert.Equal(
-            "101,heavy,\"a, \"\"b\"\"\",,,\"no answer: line 5, 'weight' is 'heavy', expected a number\"",
+            "101,heavy,\"a, \"\"b\"\"\",,,,,\"no answer: line 5, 'weight' is 'heavy', expected a number\"",
             lines[4]
         );
         Assert.StartsWith("C2,11,,right,", lines[5]);
-        Assert.Contains(
-            "'predicted_side_probability' is the probability of each row's predicted class",
-            answered.Error
-        );
+        var right = lines[5].Split(',');
+        Assert.Equal(right[4], right[6]);
+        Assert.Equal(1, Number(right[5]) + Number(right[6]), 1e-5);
         Assert.Contains("5 rows, 1 without a prediction", answered.Error);
         Assert.Contains("training never saw 'Z9' in 'code' (1 row)", answered.Error);
 
@@ -171,14 +173,14 @@ public sealed class RowPredictionTests(CasesSilo silo)
         );
         lines = explained.Done().Out.Split("\r\n");
         Assert.EndsWith(
-            "_probability,explained_class,explained_value,base_value,contribution_code,contribution_weight,note",
+            "_probability_right,explained_class,explained_value,base_value,contribution_code,contribution_weight,note",
             lines[0]
         );
         Assert.Contains("5 rows, 1 without a prediction", explained.Error);
         var cells = lines[5].Split(',');
-        Assert.Equal("right", cells[5]);
-        Assert.Equal(Number(cells[4]), Number(cells[6]), 1e-4);
-        Assert.Equal(Number(cells[6]), cells[7..10].Sum(Number), 1e-4);
+        Assert.Equal("right", cells[7]);
+        Assert.Equal(Number(cells[6]), Number(cells[8]), 1e-4);
+        Assert.Equal(Number(cells[8]), cells[9..12].Sum(Number), 1e-4);
 
         var unusable = silo.Scratch("unusable.csv");
         await File.WriteAllTextAsync(unusable, "code,weight\n101,heavy\n", Cancel);

@@ -34,7 +34,7 @@ public sealed class ServingPolicyFileTests(CasesSilo silo)
     public async Task The_example_policies_are_accepted_unchanged(string file, string part)
     {
         await ImportAsync("exemplary");
-        (await silo.Oml("model", "serving", "exemplary", Example(file))).Done();
+        (await silo.Oml("model", "serving", "exemplary", Example(file), "--merge")).Done();
 
         Assert.Contains(
             part,

@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
@@ -106,19 +108,97 @@ public sealed class HonestValidationTests(CasesSilo silo)
     }
 
     [Fact]
-    public async Task Training_on_a_random_split_of_a_random_walk_warns_with_the_column_and_the_fix()
+    public async Task One_absurd_target_decides_no_model_score_or_comparison()
     {
-        await OmlAsync("dataset", "import", "walk-shuffled", RandomWalk);
+        // Every split has one.
+        var lines = Enumerable
+            .Range(0, 600)
+            .Select(row =>
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{row},{(row is 7 or 8 or 9 ? 1_000_000_000 : (2 * row) + (row * 37 % 11))},{(row % 10) switch { 8 => "validation", 9 => "test", _ => "train" }}"
+                )
+            );
+        var file = Write("absurd.csv", $"x,y,part\n{string.Join('\n', lines)}");
+        await OmlAsync("dataset", "import", "absurd", file, "--split-by", "part");
+        const string Config =
+            "model: absurd\ndataset: absurd\ninput_features: [{ name: x, type: number }]\noutput_features: [{ name: y, type: number }]\ncombiner: { type: linear }\n";
+
+        var run = await TrainAsync("absurd", Config);
+        var kept = await TrainAsync(
+            "absurd-kept",
+            $"{Config}outcomes: {{ keep_implausible: true }}"
+        );
+        var compared = await OmlAsync(
+            "task",
+            "create",
+            "evaluate",
+            Write(
+                "absurd-compare.yaml",
+                "{ model: absurd@1, against: absurd@2, dataset: absurd, split: all }"
+            ),
+            "--follow",
+            "--json"
+        );
+        var evaluated = await OmlAsync(
+            "model",
+            "evaluate",
+            "absurd@1",
+            "--dataset",
+            "absurd",
+            "--json"
+        );
+
+        Assert.InRange(run.Evaluations.Single(e => e.Split == "test").Metrics["rmse"], 0, 5);
+        Assert.Contains(run.Notes, note =>
+            note.StartsWith("Left out 3 rows", StringComparison.Ordinal)
+        );
+        Assert.InRange(kept.Evaluations.Single(e => e.Split == "test").Metrics["rmse"], 1e7, 1e9);
+        var scores = Assert.Single(
+            JsonSerializer
+                .Deserialize<ModelComparison>(
+                    Parse<WorkSnapshot>(compared).Result!,
+                    ContractsJson.Options
+                )!
+                .Slices
+        );
+        Assert.Equal((597, true), (scores.Rows, scores.IsBetter));
+        Assert.InRange(
+            Parse<JsonElement>(evaluated).GetProperty("metrics").GetProperty("rmse").GetDouble(),
+            0,
+            5
+        );
+    }
+
+    [Theory]
+    [InlineData("walk-shuffled", "$1-$2-$3")]
+    [InlineData("walk-digits", "$1$2$3")]
+    public async Task A_random_split_of_a_random_walk_passes_no_rule_and_warns_with_the_fix(
+        string name,
+        string date
+    )
+    {
+        var file = silo.Scratch($"{name}.csv");
+        var rows = await File.ReadAllTextAsync(RandomWalk, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            file,
+            Regex.Replace(rows, @"(\d{4})-(\d\d)-(\d\d)", date),
+            TestContext.Current.CancellationToken
+        );
+        await OmlAsync("dataset", "import", name, file);
 
         var run = await TrainAsync(
-            "walk-shuffled",
-            "{ model: walk-shuffled, dataset: walk-shuffled, input_features: all, output_features: [{ name: price, type: number }], model_type: trees }"
+            name,
+            $"{{ model: {name}, dataset: {name}, input_features: all, output_features: [{{ name: price, type: number }}], model_type: trees, promotion: {{ when: ['r2 >= 0.8'] }} }}"
         );
 
         var warning = Assert.Single(run.Warnings!, warning =>
             warning.Code == TrainingWarningCodes.TemporalLeakage
         );
         Assert.Contains("--time day", warning.Message);
+        Assert.InRange(run.Evaluations.Single(e => e.Split == "test").Metrics["r2"], 0.8, 1);
+        Assert.False(run.Promotion!.Promoted);
+        Assert.Contains("later rows by 'day'", run.Promotion.Reason, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -4,17 +4,15 @@ namespace OrleansMl.Cases.Tests.Training;
 public sealed class MissingWordTests(CasesSilo silo)
 {
     [Fact]
-    public async Task The_country_code_NA_read_as_missing_is_reported_with_the_option_that_keeps_it()
+    public async Task The_country_code_NA_is_kept_unless_it_is_declared_missing()
     {
         var file = CasesSilo.File("more/country.csv");
 
-        var told = await silo.Oml("dataset", "import", "country", file, "--column", "country=text");
-        var kept = await silo.Oml("dataset", "import", "country-kept", file, "--keep-words");
-        var rows = await silo.Oml("dataset", "rows", "country-kept", "--json");
+        (await silo.Oml("dataset", "import", "country", file)).Done();
+        var told = await silo.Oml("dataset", "import", "country-missing", file, "--missing", "NA");
+        var rows = await silo.Oml("dataset", "rows", "country", "--json");
 
-        Assert.Contains("'NA'", told.Done().Out);
-        Assert.Contains("keep-words", told.Out);
-        kept.Done();
         Assert.Contains("\"country\":\"NA\"", rows.Done().Out);
+        Assert.Contains("'NA' in 'country' was treated as missing", told.Done().Out);
     }
 }

@@ -51,7 +51,7 @@ public sealed class RolledBackStartTests(CasesSilo silo) : IDisposable
         await TrainAsync("latest");
         await SetPolicyAsync("""{"traffic":{"canary":{"version":"4"}}}""");
         (await silo.Oml("model", "traffic", "rollback", Model)).Done();
-        await SetPolicyAsync("{}");
+        await SetPolicyAsync("""{"traffic":null}""");
         Assert.StartsWith(
             $"{Model}@4 was rolled back",
             await CheckAsync("latest"),

@@ -79,6 +79,38 @@ public sealed class RegisteredModelTests(CasesSilo silo) : TypedTest(silo)
     }
 
     [Fact]
+    public async Task A_redeployment_whose_rows_include_the_outcomes_has_each_case_once()
+    {
+        const string Name = "registered-redeployed";
+        Parcel[] parcels = [.. Parcels(0, 1_000, limit: 500)];
+        using (var first = await StartAsync(Http, Name, Keyed, () => parcels[..300]))
+        {
+            var model = PredictorOf(first);
+            await model.WaitUntilReadyAsync(Cancel);
+            await model.PredictManyAsync(parcels[300..400], Cancel);
+            await Task.WhenAll(
+                parcels[300..400]
+                    .Select(parcel =>
+                        model.ReportOutcomeByKeyAsync(parcel.Number, parcel.Late, Cancel)
+                    )
+            );
+            await model.RetrainAsync(Cancel);
+            await first.StopAsync(Cancel);
+        }
+
+        var costly = Keyed with
+        {
+            Training = Keyed.Training with { Costs = new(FalsePositive: 2) },
+        };
+        using var second = await StartAsync(Http, Name, costly, () => parcels);
+        await PredictorOf(second).WaitUntilReadyAsync(Cancel);
+        await PredictorOf(second).RetrainAsync(Cancel);
+
+        var rows = await Api.Datasets.GetVersionAsync($"{Name}-outcomes", null, Cancel);
+        Assert.Equal(1_000, rows.Rows);
+    }
+
+    [Fact]
     public async Task Two_applications_share_one_training_and_each_change_of_the_options_trains_again()
     {
         const string Name = "registered-options";

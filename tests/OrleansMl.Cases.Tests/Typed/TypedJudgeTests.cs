@@ -55,12 +55,13 @@ public sealed class TypedJudgeTests(CasesSilo silo) : TypedTest(silo)
     [Fact]
     public async Task Rows_that_lack_most_of_the_population_get_a_warning()
     {
-        await TrainAsync("judge-phones", Players(2_000));
-        var more = await TrainAsync("judge-phones", Players(2_100));
+        await TrainAsync("judge-phones", Players(2_000), Linear);
+        var more = await TrainAsync("judge-phones", Players(2_100), Linear);
 
         var phones = await TrainAsync(
             "judge-phones",
-            Players(6_000).Where(player => player.Platform is Platform.Phone)
+            Players(6_000).Where(player => player.Platform is Platform.Phone),
+            Linear
         );
 
         Assert.DoesNotContain(more.Notes, warning => warning.Contains("no new row"));

@@ -72,6 +72,41 @@ public sealed class TypedTaskTests(CasesSilo silo) : TypedTest(silo)
     }
 
     [Fact]
+    public async Task Months_without_a_row_are_zero_or_unknown_as_the_options_say()
+    {
+        var months = Draw(120, (i, _) => new MonthlySale(2011 + (i / 12), (i % 12) + 1, 30))
+            .Where((_, i) => i % 5 is 0 or 4)
+            .ToList();
+        var options = new ForecastOptions<MonthlySale>
+        {
+            Time = sale => new { sale.Year, sale.Month },
+            Step = "month",
+            Horizon = 5,
+            Iterations = 5,
+        };
+
+        Assert.Equal(12, await ForecastAsync("task-zeros", options), 3.0);
+        Assert.Equal(
+            30,
+            await ForecastAsync("task-gaps", options with { GapsAreZero = false }),
+            3.0
+        );
+
+        async Task<double> ForecastAsync(string name, ForecastOptions<MonthlySale> chosen)
+        {
+            var trained = await Http.TrainForecasterAsync(
+                months,
+                sale => sale.Units,
+                name,
+                chosen,
+                Cancel
+            );
+            var next = await trained.Model.ForecastNextAsync(months[0], null, Cancel);
+            return next.Average(step => step.Value);
+        }
+    }
+
+    [Fact]
     public async Task Months_in_two_properties_are_summed_to_quarters()
     {
         var months = Draw(48, (i, random) =>

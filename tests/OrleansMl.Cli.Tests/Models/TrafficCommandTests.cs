@@ -162,8 +162,16 @@ public sealed class TrafficCommandTests : IDisposable
         Assert.Contains("""{"split":[],"aliases":["champion"]""", sent);
         Assert.Contains("\"quality\":{", sent);
         Assert.DoesNotContain("\"version\"", sent);
-        Assert.Contains("'traffic.split' is now turned off", replaced.Error);
-        Assert.DoesNotContain("'watch'", replaced.Error);
+        Assert.Contains("omits what is in use: traffic. Add --merge", replaced.Error);
+        Assert.Single(gateway.Requests, r => r.Method == "PUT");
+
+        await File.WriteAllTextAsync(
+            file,
+            """{"watch":{},"traffic":null}""",
+            TestContext.Current.CancellationToken
+        );
+        await CliRun.Of(gateway, "model", "serving", "fashion", file);
+        Assert.Equal(2, gateway.Requests.Count(r => r.Method == "PUT"));
     }
 
     [Fact]

@@ -1,7 +1,9 @@
 using System.Text;
+using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Client.Models;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Client.Tests.Models;
 
@@ -13,6 +15,36 @@ public sealed class ModelsClientTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task A_report_by_key_keeps_its_ID_in_a_retry_and_gets_another_in_the_next_call()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        gateway.On("POST", "/api/v1/models/m/feedback", (context, _) =>
+            gateway.Requests.Count == 1
+                ? FakeGateway.Error(context, 503, "unavailable", "The database is down.")
+                : FakeGateway.Json(context, new FeedbackResult())
+        );
+        using var client = Client(gateway, TimeProvider.System);
+        OutcomeReport report = new() { Key = "7", Label = "yes" };
+        OutcomeReport[] reports = [report, report, report with { Id = "own" }];
+
+        await client.Models.SendFeedbackAsync("m", reports, Token);
+        await client.Models.SendFeedbackAsync("m", reports, Token);
+
+        var sent = gateway
+            .Requests.Select(request => JsonElement.Parse(request.Text).GetProperty("outcomes"))
+            .Select(outcomes =>
+                outcomes
+                    .EnumerateArray()
+                    .Select(each => each.GetProperty("id").GetString())
+                    .ToList()
+            )
+            .ToList();
+        Assert.Equal(sent[0], sent[1]);
+        Assert.Equal(["own"], sent[0].Intersect(sent[2]));
+        Assert.Distinct(sent[0]);
+    }
 
     [Fact]
     public async Task A_download_is_checked_against_its_hash_and_moved_into_place()

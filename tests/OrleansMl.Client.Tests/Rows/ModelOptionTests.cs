@@ -40,6 +40,7 @@ public sealed class ModelOptionTests
         {
             Training = new() { Weight = order => order.Penalty },
         },
+        ["KnownAt needs Time"] = new() { Training = new() { KnownAt = order => order.At } },
         ["Windows needs Key"] = new()
         {
             Training = Timed with { Key = null, Windows = [new(order => order.CustomerId, Month)] },

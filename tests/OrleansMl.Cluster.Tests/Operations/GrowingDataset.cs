@@ -63,9 +63,9 @@ internal sealed class GrowingDataset(ClusterFixture cluster, ITestOutputHelper o
         var zones = _latest.Statistics.SelectMany(split => split.Columns[1].Values);
         Assert.Equal(_latest.Rows, zones.Sum(zone => zone.Count));
 
-        await MoveChampionAsync(
-            await TrainAsync("finished", $"start_from: {Name}@champion\nrows: new")
-        );
+        var finished = await TrainAsync("finished", $"start_from: {Name}@champion\nrows: new");
+        await MoveChampionAsync(finished);
+        Assert.True(finished.Spec.DefaultsRevision > _first.Spec.DefaultsRevision);
     }
 
     private static string Json<T>(T value) =>

@@ -55,7 +55,7 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    [Fact(Explicit = true, Timeout = 840_000)]
+    [Fact(Explicit = true, Timeout = 1_200_000)]
     public async Task A_rolling_upgrade_with_a_rollback_loses_no_prediction_row_task_or_firing()
     {
         var previous = ClusterFixture.PreviousRelease;
@@ -84,10 +84,16 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         var previousVersion = (await client.StatusAsync(cancellationToken)).Silos[0].Version;
         var fares = new GrowingDataset(cluster, output);
         await fares.BeginOnOldSilosAsync();
+        LearningModel[] learning =
+        [
+            new(cluster, output, isClassifier: true),
+            new(cluster, output, isClassifier: false),
+        ];
+        await Task.WhenAll(learning.Select(model => model.BeginOnOldSilosAsync()));
         await using var predictions = CallStream.Predict(client, cluster.UndisturbedVersion);
         foreach (var name in Schedules)
             await client.Schedules.SetAsync(name, Schedule, cancellationToken: cancellationToken);
-        var run = await cluster.SubmitLongAsync("across-releases", times: 3);
+        var run = await cluster.SubmitLongAsync("across-releases", times: 5);
         await client.Work.SubmitAsync(
             "search",
             Search,
@@ -105,6 +111,7 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         }
 
         await fares.AppendOnNewSilosAsync();
+        await Task.WhenAll(learning.Select(model => model.StepAsync()));
 
         // Rolling back the run's silo interrupts an attempt that the new release started.
         var rolledBack = ClusterFixture.SiloOf(await client.Runs.GetAsync(run, cancellationToken));
@@ -117,6 +124,7 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
         foreach (var silo in Silos.Where(silo => silo != rolledBack))
             await ReplaceAsync(silo, previous, cancellationToken);
         await fares.TrainAfterRollbackAsync();
+        await Task.WhenAll(learning.Select(model => model.StepAsync()));
 
         foreach (var silo in Silos)
             await ReplaceAsync(silo, ClusterScript.Root, cancellationToken);
@@ -128,6 +136,7 @@ public sealed class RollingUpgradeTests(ClusterFixture cluster, ITestOutputHelpe
 
         await Assert.MultipleAsync(
             fares.TrainAfterFinishAsync,
+            () => Task.WhenAll(learning.Select(model => model.AssertLearnsAfterFinishAsync())),
             async () =>
                 AssertOutlasted("run", await AssertRunAsync(run, cancellationToken), lastDrainAt),
             () => AssertRunAsync(lateRun, cancellationToken),

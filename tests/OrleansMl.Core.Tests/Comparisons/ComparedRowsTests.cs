@@ -156,7 +156,7 @@ public sealed class ComparedRowsTests : IDisposable
         string split = "test"
     )
     {
-        var chosen = await ComparedRows.ChooseAsync(
+        var chosen = await ComparedRowsReader.ChooseAsync(
             grains: null!,
             _artifacts,
             [model, other],

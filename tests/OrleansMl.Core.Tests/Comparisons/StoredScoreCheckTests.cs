@@ -81,6 +81,52 @@ public sealed class StoredScoreCheckTests
         Assert.Null(new StoredScoreCheck(Version(2, Scores("rmse", 5, 10)), leaky).FindObjection());
     }
 
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(11, false)]
+    public void Independent_scores_decide_if_they_describe_the_same_rows(
+        double baseline,
+        bool isWorse
+    )
+    {
+        var check = new StoredScoreCheck(Flattered(2, 1, 9, baseline), Flattered(1, 4, 4, 10));
+
+        Assert.Equal(isWorse, check.FindObjection() is not null);
+        Assert.Equal(isWorse, check.FindIndependentObjection() is not null);
+
+        static ModelVersionSnapshot Flattered(
+            int number,
+            double test,
+            double later,
+            double baseline
+        ) =>
+            Version(number, Scores("rmse", test, 10)) with
+            {
+                Evaluations =
+                [
+                    Scores("rmse", test, 10),
+                    Scores("rmse", later, baseline) with
+                    {
+                        Split = "independent",
+                    },
+                ],
+            };
+    }
+
+    [Theory]
+    [InlineData(TrainingWarningCodes.BlockedData)]
+    [InlineData(TrainingWarningCodes.RolledBackStart)]
+    public void A_version_of_blocked_rows_or_rolled_back_weights_does_not_take_over(string code)
+    {
+        var served = Version(1, Scores("rmse", 5, 10));
+        var candidate = Version(2, Scores("rmse", 1, 10)) with
+        {
+            Warnings = [new() { Code = code, Message = "withdrawn" }],
+        };
+
+        Assert.NotNull(new StoredScoreCheck(candidate, served).FindObjection());
+    }
+
     private static bool Objects(Evaluation candidate, Evaluation served) =>
         new StoredScoreCheck(Version(2, candidate), Version(1, served)).FindObjection() is not null;
 

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
 using OrleansMl.Core.Flows;
 
 namespace OrleansMl.Core.Tests.Flows;
@@ -42,5 +44,38 @@ public sealed class FlowPlaceholdersTests
             Assert.Empty(warnings);
         else
             Assert.Contains(expected, Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("shop = '${event.data}'", "O'Neill", "shop = 'O''Neill'")]
+    [InlineData("shop = '${event.data}'", @"a\", null)]
+    [InlineData("a = 'b' AND id = ${event.data}", "-7.5", "a = 'b' AND id = -7.5")]
+    [InlineData("a = 'b' AND id = ${event.data}", "7 OR 1=1", null)]
+    [InlineData("id > 0 ${parameters.more}", "AND a = 'b'", "id > 0 AND a = 'b'")]
+    public void An_event_cannot_change_the_query_of_a_sync(
+        string query,
+        string value,
+        string? expected
+    )
+    {
+        Assert.True(
+            FlowDocument.TryParse(
+                $$"""{ triggers: [{ topic: a }], parameters: { more: x }, steps: { s: { do: sync, with: { connection: c, query: "{{query}}" } } } }""",
+                out var plan,
+                out _
+            )
+        );
+
+        string? Render() =>
+            plan
+                .Document.Steps["s"]
+                .With!.ToJson(_ => JsonSerializer.SerializeToElement(value))
+                .GetProperty("query")
+                .GetString();
+
+        if (expected is null)
+            Assert.Throws<InvalidInputException>(Render);
+        else
+            Assert.Equal(expected, Render());
     }
 }

@@ -12,6 +12,16 @@ public sealed class PromotionRuleTests
         Scores("validation", ("accuracy", 0.95), ("auc", 0.99)),
     ];
 
+    private static readonly TrainingWarning[] Grouped =
+    [
+        new()
+        {
+            Code = TrainingWarningCodes.GroupLeakage,
+            Column = "patient",
+            Message = "related",
+        },
+    ];
+
     private static readonly PromotionChampion Champion = new(
         3,
         [Scores("test", ("accuracy", 0.90), ("loss", 0.25))]
@@ -49,6 +59,50 @@ public sealed class PromotionRuleTests
     [InlineData("auc > 0.98", true)]
     public void A_rule_is_evaluated_on_its_metrics(string rule, bool holds) =>
         Assert.Equal(holds, PromotionRule.Parse(rule).Evaluate(Candidate, Champion).Holds);
+
+    [Theory]
+    [InlineData("accuracy >= 0.9", false)]
+    [InlineData("test.accuracy >= 0.9", false)]
+    [InlineData("validation.accuracy >= 0.9", false)]
+    [InlineData("accuracy >= champion.accuracy", false)]
+    [InlineData("accuracy >= 0.55", true)]
+    public void Independent_scores_stand_in_for_those_of_a_flattering_split(string rule, bool holds)
+    {
+        var verdict = PromotionRule
+            .Parse(rule)
+            .Evaluate([.. Candidate, Scores("independent", ("accuracy", 0.6))], Champion, Grouped);
+
+        Assert.Equal(holds, verdict.Holds);
+        Assert.Contains("unseen values of 'patient'", verdict.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_flattered_champion_without_independent_scores_is_compared_like_with_like() =>
+        Assert.True(
+            PromotionRule
+                .Parse("accuracy >= champion.accuracy")
+                .Evaluate(
+                    [.. Candidate, Scores("independent", ("accuracy", 0.6))],
+                    Champion with
+                    {
+                        Warnings = Grouped,
+                    },
+                    Grouped
+                )
+                .Holds
+        );
+
+    [Fact]
+    public void A_flattered_version_that_could_not_be_scored_again_fails_with_the_options()
+    {
+        var verdict = PromotionRule
+            .Parse("accuracy >= 0.1")
+            .Evaluate([.. Candidate, IndependentScores.Unknown], champion: null, Grouped);
+
+        Assert.False(verdict.Holds);
+        Assert.Contains("--group patient", verdict.Reason, StringComparison.Ordinal);
+        Assert.Contains("trust_split", verdict.Reason, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void The_reason_lists_each_comparison_with_both_values()

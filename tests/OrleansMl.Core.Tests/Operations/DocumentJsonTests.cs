@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Tests.Operations;
@@ -25,6 +26,26 @@ public sealed class DocumentJsonTests
     )
     {
         var error = Assert.Throws<JsonException>(() => DocumentJson.Read<ServingPolicy>(json));
+
+        Assert.Equal(expected, error.Message);
+    }
+
+    [Theory]
+    [InlineData(
+        """[{"key":5,"actual":"5.1"}]""",
+        "[0].actual: expected a number without quotes, got '5.1'."
+    )]
+    [InlineData(
+        """[{"correction":[]}]""",
+        "[0].correction: expected true or false without quotes, got an array."
+    )]
+    [InlineData("{}", "expected an array, got an object.")]
+    public void A_value_of_the_wrong_type_is_described_without_dotnet_names(
+        string json,
+        string expected
+    )
+    {
+        var error = Assert.Throws<JsonException>(() => DocumentJson.Read<OutcomeReport[]>(json));
 
         Assert.Equal(expected, error.Message);
     }

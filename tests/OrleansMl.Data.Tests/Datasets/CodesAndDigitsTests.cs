@@ -3,7 +3,7 @@ using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Data.Tests.Datasets;
 
-/// <summary>A value that a number cannot hold stays text, or the import says what was lost.</summary>
+/// <summary>A value that a number cannot hold stays text, or is rejected.</summary>
 public sealed class CodesAndDigitsTests : IDisposable
 {
     private readonly Import _import = new();
@@ -34,11 +34,11 @@ public sealed class CodesAndDigitsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("12345|22345", "1|2|3|02345", "leading zeros (02345)")]
-    [InlineData("1.5|2", "00501", "leading zeros (00501)")]
-    [InlineData("12345|22345", "+447700900123", "the plus signs of phone numbers")]
+    [InlineData("12345|22345", "1|2|3|02345", "'02345' would lose its zeros")]
+    [InlineData("1.5|2", "00501", "'00501' would lose its zeros")]
+    [InlineData("12345|22345", "+447700900123", "would lose its plus sign")]
     [InlineData("12345|22345", "0|0.5|-3|+120000000", null)]
-    public async Task An_append_warns_if_it_turns_codes_into_numbers(
+    public async Task An_append_turns_codes_into_numbers_only_on_request(
         string stored,
         string added,
         string? lost
@@ -53,19 +53,16 @@ public sealed class CodesAndDigitsTests : IDisposable
             AppendTo = parent,
         };
 
-        var warned = await _import.RunAsync(append);
-        var requested = await _import.RunAsync(
+        if (lost is null)
+            await _import.RunAsync(append);
+        else
+            Assert.Matches($"{lost}.*'column x=text'", await _import.RefusalAsync(append));
+        await _import.RunAsync(
             append with
             {
                 ColumnKinds = new Dictionary<string, ColumnKind> { ["x"] = ColumnKind.Number },
             }
         );
-
-        Assert.Equal(
-            lost is null ? [] : [$"warning: the new rows lost {lost} in 'x'"],
-            Warnings(warned).Select(warning => warning.Split(',')[0])
-        );
-        Assert.Empty(Warnings(requested));
     }
 
     [Theory]
@@ -84,9 +81,6 @@ public sealed class CodesAndDigitsTests : IDisposable
             result.Reading.Any(note => note.Contains("were rounded", StringComparison.Ordinal))
         );
     }
-
-    private static IEnumerable<string> Warnings(DatasetImportResult result) =>
-        result.Reading.Where(note => note.StartsWith("warning: ", StringComparison.Ordinal));
 
     private DatasetSourceFile Column(string values) =>
         _import.File(

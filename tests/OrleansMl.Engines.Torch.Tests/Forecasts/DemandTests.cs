@@ -312,7 +312,7 @@ public sealed class DemandTests
             "horizon: 7"
         );
 
-        var stored = model.Plan with { AdjustsSeries = false };
+        var stored = model.Plan with { AdjustsSeries = false, HasEmpiricalIntervals = false };
 
         Assert.Equal("history_6d9072fc", stored.HistoryInput());
         Assert.Equal(74, HistoryFeatures.WidthOf(stored));

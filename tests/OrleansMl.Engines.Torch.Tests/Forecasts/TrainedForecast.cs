@@ -20,7 +20,8 @@ internal sealed class TrainedForecast : IDisposable
     public TrainedForecast(
         MemoryDataset dataset,
         string settings,
-        string trees = "num_iterations: 20"
+        string trees = "num_iterations: 20",
+        int revision = DefaultsRevisions.Current
     )
     {
         var config = $$"""
@@ -31,7 +32,8 @@ internal sealed class TrainedForecast : IDisposable
             trees: { {{trees}} }
             """;
         using var observer = new RecordingObserver();
-        Outcome = TrainingBench.Engine(dataset).Train(_bench.Job(dataset, config), observer);
+        var job = _bench.Job(dataset, config) with { DefaultsRevision = revision };
+        Outcome = TrainingBench.Engine(dataset).Train(job, observer);
         TrainingBench.CheckExport(Outcome);
         _session = TrainingBench.Reference.Load(Outcome.OnnxPath, Outcome.Signature!);
 

@@ -172,11 +172,11 @@ public sealed class OnlineTrainingTests : IDisposable
             note.StartsWith("7 events were skipped because topic", StringComparison.Ordinal)
         );
         Assert.Contains(
-            "Trained on 2,997 of 3,000 events from people; the others have a missing or unknown value for 'old'.",
+            "Trained on 2,996 of 3,000 events from people; the others have a missing or unknown value for 'old', or a malformed value.",
             notes
         );
         Assert.Contains(
-            "2 event values could not be parsed and were treated as missing; the first was: age \"1,5\".",
+            "2 event values could not be parsed, so their events were skipped; the first was: age \"1,5\".",
             notes
         );
     }

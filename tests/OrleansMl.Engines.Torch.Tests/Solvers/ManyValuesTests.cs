@@ -123,7 +123,7 @@ public sealed class ManyValuesTests : IDisposable
     {
         var config = TrainingConfigParser.Parse(Config("input_features: all")) with
         {
-            KeepsListedVocabularies = true,
+            DefaultsRevision = DefaultsRevisions.CountedVocabularies - 1,
         };
 
         var input = Assert.Single(TrainingPlanner.Plan(config, AsImported(Shop)).Model.Inputs);

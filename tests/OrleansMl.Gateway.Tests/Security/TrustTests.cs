@@ -69,7 +69,11 @@ public sealed class TrustTests(GatewayCluster cluster)
     [Theory]
     [InlineData("Host", "evil.example")]
     [InlineData("Origin", "http://evil.example")]
-    public async Task Without_keys_pages_of_other_sites_are_rejected(string header, string value)
+    [InlineData("X-Forwarded-For", "192.0.2.1")]
+    public async Task Without_keys_proxies_and_pages_of_other_sites_are_rejected(
+        string header,
+        string value
+    )
     {
         await using var gateway = await TestGateway.StartAsync(cluster);
         gateway.Http.DefaultRequestHeaders.TryAddWithoutValidation(header, value);
@@ -82,7 +86,7 @@ public sealed class TrustTests(GatewayCluster cluster)
             "forbidden"
         );
 
-        Assert.Contains("evil.example", error.Error, StringComparison.Ordinal);
+        Assert.Contains(header, error.Error, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -40,7 +40,7 @@ public sealed class TrainingMissingWordsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_outage_gives_a_note_until_one_lookup_has_succeeded()
+    public async Task An_outage_fails_a_file_until_one_lookup_has_succeeded()
     {
         var isDown = true;
         var lookup = Create(_ =>
@@ -49,27 +49,28 @@ public sealed class TrainingMissingWordsTests
                 : Task.FromResult<DatasetManifest?>(Dataset)
         );
 
-        var fallback = await lookup.FindAsync(Model, Token);
+        await Assert.ThrowsAsync<UnavailableException>(() => lookup.FindAsync(Model, Token));
         isDown = false;
         await lookup.FindAsync(Model, Token);
         isDown = true;
         var cached = await lookup.FindAsync(Model, Token);
 
-        Assert.Null(fallback.Options);
-        Assert.Contains("could not be loaded", Assert.Single(fallback.Notes));
         Assert.Equal("-999", Assert.Single(cached.Options!.Missing!));
         Assert.Equal("%", Assert.Single(cached.Columns).Unit);
     }
 
     [Fact]
-    public async Task A_lookup_that_hangs_ends_with_a_note()
+    public async Task A_lookup_that_hangs_ends_with_an_error()
     {
         var never = new TaskCompletionSource<DatasetManifest?>();
 
         var pending = Create(_ => never.Task).FindAsync(Model, Token);
         _time.Advance(TimeSpan.FromMinutes(1));
 
-        Assert.Contains("could not be loaded", Assert.Single((await pending).Notes));
+        Assert.Contains(
+            "could not be loaded",
+            (await Assert.ThrowsAsync<UnavailableException>(() => pending)).Message
+        );
     }
 
     [Fact]

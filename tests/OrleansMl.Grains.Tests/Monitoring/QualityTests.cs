@@ -60,17 +60,16 @@ public sealed class QualityTests
     }
 
     [Fact]
-    public async Task An_outcome_that_arrives_before_its_prediction_is_stored_is_joined_later()
+    public async Task An_outcome_that_arrives_before_its_prediction_is_stored_is_joined_at_once()
     {
         await using var watched = await StartAsync(Policy);
         var ids = await CallAsync(watched, "", 0.8f);
 
-        var early = await TellAsync(watched, "yes", ids);
-        Assert.Empty((await watched.Watch.GetAsync(GrainCluster.Cancel)).Quality);
         watched.Cluster.Faults.Arm(1, after: true, only: "quality");
-        await FlushAsync(watched);
+        await Assert.ThrowsAsync<UnavailableException>(() => TellAsync(watched, "yes", ids));
         watched.Cluster.Faults.Disarm();
-        await FlushAsync(watched);
+
+        var early = await TellAsync(watched, "yes", ids);
 
         Assert.Equal(1, early.Joined);
         Assert.Equal(
@@ -122,9 +121,6 @@ public sealed class QualityTests
             );
         }
 
-        Assert.Equal(0, watched.Cluster.Quality.Kept);
-        await FlushAsync(watched, silo: 0);
-        await FlushAsync(watched, silo: 1);
         Assert.Equal(
             2,
             (await watched.Watch.GetAsync(GrainCluster.Cancel)).Quality[0].Total.Outcomes
@@ -226,6 +222,33 @@ public sealed class QualityTests
 
         Assert.Equal((1, 1), (result.Late, result.Counted));
         Assert.Equal((1, 2), (result.Quality!.Joined, result.Quality.Unknown));
+    }
+
+    [Fact]
+    public async Task Ground_truth_counts_after_weeks_although_its_reward_is_late()
+    {
+        await using var watched = await StartAsync(Policy);
+        var id = (await CallAsync(watched, "", 0.8f))[0];
+        var now = DateTimeOffset.FromUnixTimeMilliseconds(id.Milliseconds);
+        var old = new PredictionId(1, id.Experiment, now.AddDays(-40).ToUnixTimeMilliseconds(), 5);
+        await watched.Cluster.Quality.AddAsync(
+            "churn",
+            60,
+            [new($"{old}", 0, 1, "", now.AddDays(-40), new() { Label = "yes" })],
+            GrainCluster.Cancel
+        );
+
+        var result = await FeedbackAsync(
+            watched,
+            new OutcomeReport
+            {
+                Prediction = old,
+                Label = "yes",
+                Value = 1,
+            }
+        );
+
+        Assert.Equal((1, 1, 0), (result.Quality!.Joined, result.Late, result.Counted));
     }
 
     [Fact]

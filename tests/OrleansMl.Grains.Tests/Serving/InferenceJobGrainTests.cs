@@ -25,7 +25,7 @@ namespace OrleansMl.Grains.Tests.Serving;
 public sealed class InferenceJobGrainTests
 {
     [Fact]
-    public async Task A_submitted_request_matches_online_inference_bit_for_bit_and_its_result_is_kept_and_then_released()
+    public async Task A_submitted_request_matches_online_inference_bit_for_bit_and_its_result_is_kept()
     {
         using var files = new FolderArtifacts();
         await using var cluster = await StartAsync(files, slots: 1);
@@ -45,13 +45,6 @@ public sealed class InferenceJobGrainTests
         // Not before its time.
         await RemindAsync(cluster);
         Assert.Equal(InferenceJobPhase.Succeeded, (await GetAsync(cluster)).Phase);
-        cluster.Time.Advance(TimeSpan.FromDays(8));
-        await RemindAsync(cluster);
-        Assert.Equal(InferenceJobPhase.Expired, (await GetAsync(cluster)).Phase);
-        Assert.Equal(
-            kept.ToHashSet(),
-            await cluster.References.FindUnreferencedAsync(kept, GrainCluster.Cancel)
-        );
     }
 
     [Fact]

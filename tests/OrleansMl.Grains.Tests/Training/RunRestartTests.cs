@@ -6,22 +6,26 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Grains.Tests.Operations;
+using OrleansMl.Grains.Tests.Security;
 using OrleansMl.Grains.Tests.Serving;
 
 namespace OrleansMl.Grains.Tests.Training;
 
 public sealed class RunRestartTests
 {
-    private const int Other = DefaultsRevisions.Current - 1;
+    private const int Other = DefaultsRevisions.Previous - 1;
 
     private static CancellationToken Cancel => GrainCluster.Cancel;
 
     [Theory]
     [InlineData(DefaultsRevisions.Current, null)]
+    [InlineData(DefaultsRevisions.Previous, null)]
     [InlineData(Other, "events")]
-    public async Task A_run_with_the_current_defaults_and_any_online_run_resume_from_their_checkpoints(
+    public async Task A_run_with_known_defaults_and_any_online_run_resume_from_their_checkpoints(
         int revision,
         string? topic
     )
@@ -35,10 +39,17 @@ public sealed class RunRestartTests
         Assert.Empty((await run.GetAsync(Cancel))!.Notes);
     }
 
-    [Fact]
-    public async Task A_run_with_other_defaults_starts_again_once_and_says_so()
+    [Theory]
+    [InlineData(false, DefaultsRevisions.Current)]
+    [InlineData(true, DefaultsRevisions.Previous)]
+    public async Task A_run_with_other_defaults_starts_again_once_and_says_so(
+        bool isUpgrading,
+        int revision
+    )
     {
-        await using var cluster = await GrainCluster.StartAsync();
+        await using var cluster = await GrainCluster.StartAsync(services =>
+            services.AddSingleton<IClusterUpgrade>(new FixedUpgrade(isUpgrading))
+        );
         var inferredThen = new DataRequirement
         {
             Inputs = [new() { Input = "old", Column = "old" }],
@@ -58,7 +69,7 @@ public sealed class RunRestartTests
         await run.CompleteAsync(TestRuns.Result(resumed), Cancel);
 
         Assert.Null(restarted.ResumeFrom);
-        Assert.Equal(DefaultsRevisions.Current, restarted.Spec.DefaultsRevision);
+        Assert.Equal(revision, restarted.Spec.DefaultsRevision);
         Assert.Equal(5, resumed.ResumeFrom!.Step);
         var done = (await run.GetAsync(Cancel))!;
         Assert.Contains("from the beginning", Assert.Single(done.Notes), StringComparison.Ordinal);
@@ -66,6 +77,23 @@ public sealed class RunRestartTests
         Assert.Equal(
             TestModels.Signature.Inputs.Select(input => input.Name),
             version.Lineage.Data!.Inputs.Select(input => input.Input)
+        );
+    }
+
+    [Fact]
+    public async Task During_an_upgrade_a_search_gets_no_key_that_older_silos_cannot_read()
+    {
+        await using var cluster = await GrainCluster.StartAsync(services =>
+            services.AddSingleton<IClusterUpgrade>(new FixedUpgrade(isOpen: true))
+        );
+        var search = new WorkSpec
+        {
+            Kind = "search",
+            Document = "dataset: d\ntargets: [y]\noutcomes: { known_at: seen }",
+        };
+
+        await Assert.ThrowsAsync<ConflictException>(() =>
+            cluster.Grains.GetGrain<IWorkGrain>("s").SubmitAsync(search, Cancel)
         );
     }
 

@@ -136,6 +136,13 @@ public sealed class UnrecordedSyncTests
 
         public IBucket Open(ResolvedConnection connection) => this;
 
+        public async Task<BucketObject?> FindAsync(
+            string key,
+            CancellationToken cancellationToken
+        ) =>
+            await ListAsync(key, cancellationToken)
+                .FirstOrDefaultAsync(file => file.Key == key, cancellationToken);
+
         public IAsyncEnumerable<BucketObject> ListAsync(
             string prefix,
             CancellationToken cancellationToken

@@ -37,6 +37,7 @@ public sealed class ParcelsSilo : ICollectionFixture<ParcelsSilo>, IAsyncLifetim
             [
                 "--roles",
                 "gateway,serve,train",
+                $"--Gateway:ImportRoots:0={_folder.FullName}",
                 "--OrleansMl:Watch:DrainPeriod=00:00:00.05",
                 "--OrleansMl:Watch:ReportPeriod=00:00:00.1",
                 "--OrleansMl:Watch:PredictionPeriod=00:00:00.1",

@@ -66,6 +66,7 @@ internal sealed class SampleTasks : IAsyncDisposable
             ThroughParent("report-analysis", Open("report", Report).Submit),
             Open("screen", n => $"{{ dataset: parcels, target: late, min_score: 0.5{n} }}"),
             Child("screen-rows"),
+            Open("backtest", _ => "{ dataset: orders, target: late, every: 50d, retrain: false }"),
             Open("search", n =>
                 $"{{ dataset: parcels, targets: [late], model: found-{n}, trials: 2, ensemble: 1, warm_start: false, seed: {n} }}"
             ),
@@ -106,6 +107,11 @@ internal sealed class SampleTasks : IAsyncDisposable
                 $"{i},{"ABC"[i % 3]},{i * 37 % 101},{(i * 37 % 101 > 60 ? "yes" : "no")}\n"
             );
         await tasks.ImportAsync("parcels", $"id,carrier,km,late\n{string.Concat(rows)}");
+        var orders = rows.Select(
+            (row, day) =>
+                FormattableString.Invariant($"{new DateOnly(2026, 1, 1).AddDays(day):O},{row}")
+        );
+        await tasks.ImportAsync("orders", $"at,id,carrier,km,late\n{string.Concat(orders)}");
         await tasks.ImportAsync("carriers", "carrier,rating\nA,1.5\nB,2.5\nC,3.5\n");
         await tasks.SendAsync("PUT features/ratings", "{ dataset: carriers, keys: [carrier] }");
         await tasks.SendAsync(
@@ -114,7 +120,7 @@ internal sealed class SampleTasks : IAsyncDisposable
         );
         await tasks.SendAsync(
             "PUT flows/checks",
-            "{ schedule: { cron: '0 0 1 * *' }, steps: { a: { do: validate, cache: false, with: { dataset: parcels, against: parcels } }, b: { do: label-analysis, cache: false, after: [a], with: { labeling: rules } } } }"
+            "{ schedule: { cron: '0 0 1 * *' }, steps: { a: { do: validate, cache: false, with: { dataset: parcels@1, against: parcels@1 } }, b: { do: label-analysis, cache: false, after: [a], with: { labeling: rules } } } }"
         );
         return tasks;
     }

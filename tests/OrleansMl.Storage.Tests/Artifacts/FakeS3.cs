@@ -80,6 +80,22 @@ internal sealed class FakeS3 : IAsyncDisposable
             SlowDowns--;
             await RejectAsync(context, 503, "SlowDown", "Please reduce your request rate.");
         }
+        else if (IsRejectedByDirectoryBucket(request))
+        {
+            await RejectAsync(
+                context,
+                400,
+                "InvalidRequest",
+                "Not supported by directory buckets."
+            );
+        }
+        else if (request.Query.ContainsKey("list-type"))
+        {
+            await response.WriteAsync(
+                "<ListBucketResult></ListBucketResult>",
+                context.RequestAborted
+            );
+        }
         else if (request.Method == "PUT")
         {
             await PutAsync(context);
@@ -107,6 +123,14 @@ internal sealed class FakeS3 : IAsyncDisposable
             await SendAsync(context, content, (int)(range?.From ?? 0), (int?)range?.To);
         }
     }
+
+    /// <summary>Follows "Differences for directory buckets" (https://docs.aws.amazon.com/AmazonS3/latest/userguide/s3-express-differences.html).</summary>
+    private static bool IsRejectedByDirectoryBucket(HttpRequest request) =>
+        request.Path.Value!.Contains("--x-s3", StringComparison.Ordinal)
+        && (
+            request.Headers.ContentMD5.Count > 0
+            || request.Query["prefix"].ToString() is [.., not '/']
+        );
 
     /// <summary>The parts of an upload are expected in order.</summary>
     private async Task PutAsync(HttpContext context)

@@ -61,6 +61,31 @@ public sealed class S3FaultsTests : IAsyncLifetime
         Assert.Equal(Content, read.ToArray());
     }
 
+    [Fact]
+    public async Task A_directory_bucket_gets_no_MD5_and_only_prefixes_that_end_with_a_slash()
+    {
+        var options = new ConnectionOptions
+        {
+            Endpoint = _fake.Address,
+            Bucket = "lake--usw2-az1--x-s3",
+            AccessKeyId = "key",
+        };
+        using var bucket = new S3Buckets(_time).Open(new("lake", options, "secret"));
+        using var store = Open(new BasicAWSCredentials("key", "secret"), options.Bucket);
+
+        await bucket.UploadAsync(
+            "t.csv",
+            new ReadOnlyMemory<byte>[] { Content }.ToAsyncEnumerable(),
+            Token
+        );
+        await store.PutAsync(new MemoryStream(Content), Token);
+        await store.PutAsync(new MemoryStream(new byte[6 << 20]), Token);
+        await store.ListAsync(Token).ToListAsync(Token);
+
+        Assert.Equal(Bytes, (await bucket.FindAsync("t.csv", Token))?.Bytes);
+        Assert.Null(await bucket.FindAsync("t", Token));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(300_001)]
@@ -181,11 +206,12 @@ public sealed class S3FaultsTests : IAsyncLifetime
         Directory.Delete(_folder, recursive: true);
     }
 
-    private S3ArtifactStore Open(AWSCredentials? credentials)
+    private S3ArtifactStore Open(AWSCredentials? credentials, string bucket = "models")
     {
         var options = new S3ArtifactOptions
         {
-            Bucket = "models",
+            Bucket = bucket,
+            Prefix = "oml-",
             Endpoint = _fake.Address,
             PartMebibytes = 5,
         };

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Events;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
@@ -24,10 +25,13 @@ public abstract class EventCursorsContract(DatabaseProvider provider, PostgresSe
             100,
             Token
         );
+        await EventErasure.RunAsync(Get<IDatabaseSearch>(), each =>
+            each.Position >= each.Partition
+        );
         await Db.Get<Database>()
             .RunAsync(
                 "lose events",
-                "DELETE FROM oml_event WHERE position >= part; DELETE FROM oml_event_id; UPDATE oml_event_partition SET next_position = part",
+                "DELETE FROM oml_event_id; UPDATE oml_event_partition SET next_position = part",
                 Token
             );
         if (later > 0)

@@ -1,5 +1,5 @@
+using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Learners;
-using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Tests.Events;
 
@@ -17,8 +17,8 @@ public abstract partial class EventsContract
             [.. Enumerable.Range(0, 12).Select(i => Message($"{i}"))],
             Token
         );
-        await Db.Get<Database>()
-            .RunAsync("erase", "DELETE FROM oml_event WHERE position NOT IN (6, 7)", Token);
+        await EventErasure.RunAsync(Get<IDatabaseSearch>(), each => each.Position is not (6 or 7));
+        await Keys.OpenAsync(session, Token);
 
         var page = await Keys.FetchAsync(session, from: 0, max: 2, withIds: true, Token);
         var rest = await Keys.FetchAsync(session, from: 8, max: 2, withIds: true, Token);

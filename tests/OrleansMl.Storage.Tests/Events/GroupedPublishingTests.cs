@@ -51,14 +51,14 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
             )
         );
         Assert.Equal("first z b a", await ListAsync());
-        Assert.Equal(2L, await RunAsync("SELECT count(DISTINCT xmin::text) FROM oml_event"));
+        Assert.Equal(2L, await RunAsync("SELECT count(DISTINCT xmin::text) FROM oml_block"));
     }
 
     [Fact]
     public async Task A_request_that_the_database_rejects_fails_alone()
     {
         await using var silo = await StartAsync(_time);
-        await RunAsync("ALTER TABLE oml_event ADD CHECK (event_id <> 'bad')");
+        await RunAsync("ALTER TABLE oml_event_id ADD CHECK (event_id <> 'bad')");
         await using var blocker = await BlockAsync(silo);
         var before = PublishAsync(silo, Message("a"));
         var bad = PublishAsync(silo, Message("with-bad"), Message("bad"));
@@ -86,7 +86,7 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
                 PERFORM pg_advisory_xact_lock(1);
                 RETURN NULL;
             END $$;
-            CREATE CONSTRAINT TRIGGER pause AFTER INSERT ON oml_event INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION pause()
+            CREATE CONSTRAINT TRIGGER pause AFTER INSERT ON oml_block INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION pause()
             """
         );
         await using var blocker = await LockAsync("SELECT pg_advisory_xact_lock(1)");
@@ -100,7 +100,7 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
         await blocker.CloseAsync();
 
         await Task.WhenAll([signal, .. calls]);
-        Assert.Equal(2L, await RunAsync("SELECT count(*) FROM oml_event"));
+        Assert.Equal(2L, await RunAsync("SELECT sum(count) FROM oml_block"));
     }
 
     [Fact]
@@ -216,8 +216,11 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
             await RunAsync("SELECT pg_sleep(0.01)");
     }
 
-    private Task<object?> ListAsync() =>
-        RunAsync("SELECT string_agg(event_id, ' ' ORDER BY position) FROM oml_event");
+    private async Task<string> ListAsync()
+    {
+        var (events, _) = await Get<IEventLog>().ReadAsync("in", new([0, 0, 0, 0]), 1_000, Token);
+        return string.Join(' ', events.Select(each => each.Message.Id));
+    }
 
     private Task<object?> RunAsync(string sql) => Get<Database>().ScalarAsync("test", sql, Token);
 }

@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Classification;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Core.Training.Tasks.Rankings;
+using OrleansMl.Core.Training.Tasks.Recommendations;
 using OrleansMl.Core.Training.Tasks.Regression;
 using OrleansMl.Core.Training.Tasks.Rerankers;
 using OrleansMl.Storage.Operations;
@@ -48,21 +49,61 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     }
 
     [Fact]
-    public async Task An_outcome_waits_for_a_recent_prediction_and_counts_when_it_arrives()
+    public async Task Each_recommendation_of_a_commit_counts_by_itself()
     {
-        var early = await JoinEarlyAsync(True("a"), True("a"));
-        Assert.Equal((1, 1), (early.Joined, early.Repeated));
-        Assert.Empty(await Store.ReadAsync("churn", 0, Seconds, Token));
+        _evaluator = new RecommendationEvaluator();
+        string[] items = [.. Enumerable.Range(0, 10).Select(item => $"{item}")];
+        var calls = Enumerable.Range(0, 40).ToList();
+        await AddAsync([
+            .. calls.Select(i => Predicted($"{i}") with { Value = new() { Items = items } }),
+        ]);
 
-        Assert.Equal(1, await AddAsync(Predicted("a"), Predicted("b")));
-        Assert.Equal(0, await AddAsync(Predicted("a"), Predicted("b")));
-
-        Assert.Equal(
-            1,
-            Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token)).Tally.Rows
+        await JoinAsync(
+            0,
+            [.. calls.Select(i => True($"{i}", label: i % 4 == 0 ? $"{i / 4}" : "other"))]
         );
-        Assert.Equal(1, (await JoinEarlyAsync(True("a"))).Repeated);
-        Assert.Equal(1, (await JoinEarlyAsync(True("b"))).Joined);
+
+        var window = Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token));
+        var recall = _evaluator.Estimate(window.Tally, RecommendationEvaluator.Recall)!.Value;
+        Assert.Equal(0.25, recall.Value, 1e-9);
+        Assert.InRange(recall.Variance!.Value, 0.004, 0.005);
+    }
+
+    [Fact]
+    public async Task A_query_of_a_table_counts_whole_although_batches_divide_it()
+    {
+        _evaluator = new RankingEvaluator();
+        var random = new Random(1);
+        var table = new PredictionId(1, 0, Then.ToUnixTimeMilliseconds(), 0);
+        var rows = Enumerable
+            .Range(0, 600)
+            .Select(i =>
+            {
+                var id = $"{TableQueries.Mark(table, i / 256)}";
+                return new JoinedRow(
+                    Predicted(id, row: i % 256) with
+                    {
+                        Value = new() { Number = random.NextDouble() },
+                    },
+                    True(id, i % 256, $"{random.Next(3)}") with
+                    {
+                        Query = $"q{i / 200}",
+                    },
+                    null
+                );
+            })
+            .ToList();
+        var expected = new MetricSums();
+        foreach (var query in rows.Chunk(200))
+            _evaluator.Add(expected, [.. query.Select(row => row.Score(_evaluator)!.Value)]);
+        await AddAsync([.. rows.Select(row => row.Prediction)]);
+
+        foreach (var part in rows.Chunk(150))
+            await JoinAsync(0, [.. part.Select(row => row.Outcome!)]);
+
+        var found = Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token)).Tally;
+        Assert.Equal((600, 3), (found.Rows, found["ndcg_at_10"].Count));
+        Assert.Equal(expected["ndcg_at_10"].Numerator, found["ndcg_at_10"].Numerator, 1e-9);
     }
 
     [Fact]
@@ -90,13 +131,11 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
         await Task.WhenAll(
             Enumerable
                 .Range(0, 6)
-                .SelectMany(
-                    IEnumerable<Task> (_) =>
-                        [
-                            AddAsync([.. ids.Select(id => Predicted(id))]),
-                            JoinEarlyAsync([.. ids.Select(id => True(id))]),
-                        ]
-                )
+                .Select(async _ =>
+                {
+                    await AddAsync([.. ids.Select(id => Predicted(id))]);
+                    await JoinAsync(0, [.. ids.Select(id => True(id))]);
+                })
         );
 
         var window = Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token));
@@ -159,8 +198,8 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
     {
         const string Id = "1-7-0-1";
         _evaluator = new RankingEvaluator();
-        await JoinEarlyAsync(True(Id, 2, "1"));
         await AddAsync(Scored(Id));
+        await JoinAsync(0, True(Id, 2, "1"));
 
         var click = Assert.Single(await Store.ReadAsync("churn", 0, Seconds, Token));
         await JoinAsync(Seconds, True(Id, 0, "1"));
@@ -225,11 +264,12 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
         await AddAsync([.. Enumerable.Range(0, 4).Select(row => Predicted(id, row: row))]);
         await JoinAsync(arrival, True(id, 0, "no"), True(id, 1));
 
-        var corrected = await Store.CorrectAsync(
+        var statuses = await Store.JoinAsync(
             Context(arrival + Seconds),
-            [True(id), True(id, 1), True(id, 2)],
+            [True(id) with { IsCorrection = true }, True(id, 1) with { IsCorrection = true }],
             Token
         );
+        var corrected = statuses.Count(status => status is JoinStatus.Corrected);
 
         var predicted = Assert.Single(
             await Store.ReadByPredictionAsync("churn", 0, Seconds, Token)
@@ -295,11 +335,8 @@ public abstract class QualityStoreContract(DatabaseProvider? provider, PostgresS
             new Dictionary<int, TaskEvaluator> { [1] = _evaluator, [2] = _evaluator }
         );
 
-    private Task<int> AddAsync(params LoggedPrediction[] predictions) =>
-        Store.AddAsync(Context(0), predictions, Token);
-
-    private Task<JoinResult> JoinEarlyAsync(params GroundTruthOutcome[] outcomes) =>
-        JoinAsync(0, [.. outcomes.Select(outcome => outcome with { IsEarly = true })]);
+    private Task AddAsync(params LoggedPrediction[] predictions) =>
+        Store.AddAsync("churn", Seconds, predictions, Token);
 
     private async Task<JoinResult> JoinAsync(long begin, params GroundTruthOutcome[] outcomes)
     {

@@ -1,6 +1,4 @@
-using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Training.Evaluators;
-using OrleansMl.Core.Training.Tasks.Regression;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
 
@@ -10,8 +8,6 @@ namespace OrleansMl.Storage.Tests.Serving;
 public sealed class StoredOutcomeTests(PostgresServer postgres)
     : DatabaseTest(DatabaseProvider.Sqlite, postgres)
 {
-    private const int Seconds = 3_600;
-
     [Theory]
     [InlineData("-35.73", -35.73)]
     [InlineData("35,73", 35.73)] // de-DE
@@ -22,7 +18,7 @@ public sealed class StoredOutcomeTests(PostgresServer postgres)
     [InlineData("1\u066b5E\u061c+20", 1.5e20)] // ar-SA
     [InlineData("\u200e-\u200e2.5", -2.5)] // ur-PK
     [InlineData("two", null)]
-    public async Task An_outcome_counts_with_the_reported_value_or_not_at_all(
+    public async Task An_outcome_is_read_with_the_reported_value_or_not_at_all(
         string stored,
         double? expected
     )
@@ -30,30 +26,14 @@ public sealed class StoredOutcomeTests(PostgresServer postgres)
         await Get<Database>()
             .RunAsync(
                 "test",
-                "INSERT INTO oml_quality_prediction (model, id, item, version, reference, predicted_at, actual, joined) VALUES ('fares', 'a', 0, 1, '', 0, @actual, 0)",
+                "INSERT INTO oml_quality_prediction (model, id, item, version, reference, predicted_at, value, inputs, actual, joined) VALUES ('fares', 'a', 0, 1, '', 0, '{}', '{}', @actual, 1)",
                 Token,
                 ("actual", stored)
             );
-        var evaluator = new RegressionEvaluator();
-        var context = new JoinContext(
-            "fares",
-            new QualityPeriod(0, Seconds),
-            new Dictionary<int, TaskEvaluator> { [1] = evaluator }
-        );
 
-        await Get<IQualityStore>()
-            .AddAsync(
-                context,
-                [new("a", 0, 1, "", DateTimeOffset.UnixEpoch, new() { Number = 1 })],
-                Token
-            );
+        var cases = await Get<IPredictionSamples>()
+            .ReadCasesAsync("fares", DateTimeOffset.UnixEpoch, 1, Token);
 
-        var window = (
-            await Get<IQualityStore>().ReadAsync("fares", 0, Seconds, Token)
-        ).SingleOrDefault();
-        Assert.Equal(
-            expected is { } actual ? Math.Abs(actual - 1) : (double?)null,
-            window is null ? null : evaluator.Compute(window.Tally)["mae"]
-        );
+        Assert.Equal(expected, Assert.Single(cases).Case.Label?.Number);
     }
 }

@@ -39,6 +39,18 @@ public sealed partial class DocumentUpgradeTests
         );
     }
 
+    [Theory]
+    [InlineData("available_at: a«|\ncorrections: true»\nfeatures: [{ name: n, aggregation: sum }]")]
+    [InlineData("available_at: a«|\ncorrections: true»\nwhere: n > 0")]
+    [InlineData("available_at: a\nfeatures: [n, { name: m, aggregation: last }]")]
+    [InlineData("available_at: a\nevent_id: [e]\nwhere: n > 0")]
+    [InlineData("available_at: a\ncorrections: false\nwhere: n > 0")]
+    [InlineData("available_at: t\nwhere: n > 0")]
+    public void A_view_that_inferred_corrections_keeps_them(string keys) =>
+        FeatureViewDocument.Parse(
+            Check(InferredCorrectionsUpgrade.Apply, $"dataset: d\nkeys: [k]\ntime: t\n{keys}")
+        );
+
     [Fact]
     public void A_training_configuration_keeps_the_same_words_at_other_paths() =>
         TrainingConfigParser.Parse(Check(DocumentUpgrade.OfTraining, Training));

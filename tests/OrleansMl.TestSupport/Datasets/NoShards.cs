@@ -16,6 +16,13 @@ public sealed class NoShards : IDatasetShards
     ) => throw new NotSupportedException("This test has no shards.");
 
     /// <inheritdoc/>
+    public long Write(
+        string path,
+        IReadOnlyList<DatasetColumn> schema,
+        IEnumerable<DatasetBatch> batches
+    ) => throw new NotSupportedException("This test has no shards.");
+
+    /// <inheritdoc/>
     public Task<DatasetShard> StoreAsync(
         IReadOnlyList<DatasetColumn> schema,
         IEnumerable<DatasetBatch> batches,

@@ -7,7 +7,6 @@ namespace OrleansMl.TestSupport.Serving;
 /// <summary>In-memory predictions and outcomes with fault injection.</summary>
 public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
 {
-    private static readonly Pair Nothing = new(null, null);
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Model, string Id, int Row), Pair> _rows = [];
     private readonly Dictionary<(string Model, SumsKey Key), MetricSums> _sums = [];
@@ -20,39 +19,26 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
         get
         {
             lock (_gate)
-                return _rows.Values.Count(row => row.Prediction is not null);
+                return _rows.Count;
         }
     }
 
-    public async Task<int> AddAsync(
-        JoinContext context,
+    public Task AddAsync(
+        string model,
+        int windowSeconds,
         IReadOnlyList<LoggedPrediction> predictions,
         CancellationToken cancellationToken
-    )
-    {
-        if (predictions.Any(prediction => prediction.Id == Unwritable))
-            throw new FormatException($"injected: {Unwritable} is unwritable");
-
-        var model = context.Model;
-        var joined = 0;
-        await ApplyAsync(model, () =>
-        {
-            List<Pair> early = [];
-            foreach (var prediction in predictions)
+    ) =>
+        predictions.Any(prediction => prediction.Id == Unwritable)
+            ? throw new FormatException($"injected: {Unwritable} is unwritable")
+            : ApplyAsync(model, () =>
             {
-                var key = (model, prediction.Id, prediction.Row);
-                var (known, outcome) = _rows.GetValueOrDefault(key, Nothing);
-                if (known is not null)
-                    continue;
-                _rows[key] = new Pair(prediction, outcome);
-                Apply(model, QualityChange.OfPredictions([prediction], context.Window.Seconds));
-                if (outcome is not null)
-                    early.Add(_rows[key]);
-            }
-            joined = early.Count(pair => Count(context, pair.Prediction!, pair.Outcome!));
-        });
-        return joined;
-    }
+                foreach (var prediction in predictions)
+                {
+                    if (_rows.TryAdd((model, prediction.Id, prediction.Row), new(prediction, null)))
+                        Apply(model, QualityChange.OfPredictions([prediction], windowSeconds));
+                }
+            });
 
     public async Task<JoinStatus[]> JoinAsync(
         JoinContext context,
@@ -65,22 +51,6 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
             statuses = [.. outcomes.Select(outcome => Join(context, outcome))]
         );
         return statuses;
-    }
-
-    public async Task<int> CorrectAsync(
-        JoinContext context,
-        IReadOnlyList<GroundTruthOutcome> outcomes,
-        CancellationToken cancellationToken
-    )
-    {
-        var corrected = 0;
-        await ApplyAsync(context.Model, () =>
-            corrected = outcomes
-                .Reverse()
-                .DistinctBy(each => (each.Id, each.Row))
-                .Count(outcome => Correct(context, outcome))
-        );
-        return corrected;
     }
 
     public Task<IReadOnlyList<QualityWindow>> ReadAsync(
@@ -149,8 +119,8 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
             foreach (
                 var (key, _) in _rows
                     .Where(row => row.Key.Model == model)
-                    .OrderByDescending(row => row.Value.At)
-                    .Where((row, newer) => newer >= keep || row.Value.At < before)
+                    .OrderByDescending(row => row.Value.Prediction.At)
+                    .Where((row, newer) => newer >= keep || row.Value.Prediction.At < before)
                     .ToList()
             )
                 _rows.Remove(key);
@@ -169,42 +139,42 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
 
     private JoinStatus Join(JoinContext context, GroundTruthOutcome outcome)
     {
-        var key = (context.Model, outcome.Id, outcome.Row);
-        var (prediction, known) = _rows.GetValueOrDefault(key, Nothing);
-        if (known is not null)
-            return JoinStatus.Repeated;
-        if (prediction is not null)
-            return Count(context, prediction, outcome) ? JoinStatus.Joined : JoinStatus.Unknown;
-        if (!outcome.IsEarly)
+        if (!_rows.TryGetValue((context.Model, outcome.Id, outcome.Row), out var pair))
             return JoinStatus.Unknown;
 
-        _rows[key] = new Pair(null, outcome);
-        return JoinStatus.Joined;
+        var evaluator = context.Evaluators[pair.Prediction.Version];
+        if (pair.Outcome is null)
+        {
+            var joined = new JoinedRow(pair.Prediction, outcome, context.Window);
+            if (joined.Score(evaluator) is null)
+                return JoinStatus.Unknown;
+
+            Replace(context, joined.WithoutOutcome(), joined);
+            return JoinStatus.Joined;
+        }
+
+        var differs =
+            (pair.Outcome.Label, pair.Outcome.Actual, pair.Outcome.Query)
+            != (outcome.Label, outcome.Actual, outcome.Query);
+        var corrected =
+            outcome.IsCorrection && differs && pair.Joined is { } counted
+                ? counted with
+                {
+                    Outcome = outcome,
+                }
+                : null;
+        if (corrected?.Score(evaluator) is null)
+            return JoinStatus.Repeated;
+
+        Replace(context, pair.Joined!, corrected);
+        return JoinStatus.Corrected;
     }
 
-    private bool Count(JoinContext context, LoggedPrediction prediction, GroundTruthOutcome outcome)
-    {
-        var evaluator = context.Evaluators[prediction.Version];
-        var joined = new JoinedRow(prediction, outcome, context.Window);
-        if (joined.Score(evaluator) is null)
-            return false;
-
-        Replace(context, joined.WithoutOutcome(), joined);
-        return true;
-    }
-
-    private bool Correct(JoinContext context, GroundTruthOutcome outcome)
-    {
-        var key = (context.Model, outcome.Id, outcome.Row);
-        var pair = _rows.GetValueOrDefault(key, Nothing);
-        if (pair is { Prediction: null, Outcome: not null })
-            _rows[key] = new Pair(null, outcome);
-        else if (pair.Joined?.Correct(outcome, context.Evaluators[outcome.Version]) is { } after)
-            Replace(context, pair.Joined, after);
-        else
-            return false;
-        return true;
-    }
+    private static string? SharedUnitOf(JoinedRow? row) =>
+        row is null
+            ? null
+            : row.Prediction.ForecastUnit
+                ?? TableQueries.FindUnit(row.Prediction, row.Outcome?.Query);
 
     private void Replace(JoinContext context, JoinedRow before, JoinedRow after)
     {
@@ -218,11 +188,11 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
                 )
                 .Select(row => row.Value)
                 .Where(row =>
-                    prediction.ForecastUnit is { } unit
-                        ? row.Joined?.Prediction.ForecastUnit == unit
-                        : row.Prediction?.Id == prediction.Id
+                    SharedUnitOf(after) is { } unit
+                        ? SharedUnitOf(row.Joined) == unit
+                        : row.Prediction.Id == prediction.Id
                 )
-                .Select(row => row.Joined ?? new JoinedRow(row.Prediction!, null, null)),
+                .Select(row => row.Joined ?? new JoinedRow(row.Prediction, null, null)),
         ];
         List<(JoinedRow, JoinedRow)> changed = [(before, after)];
         var isRepeat =
@@ -291,11 +261,9 @@ public sealed class MemoryQualityStore(FaultPlan faults) : IQualityStore
                 )),
         ]);
 
-    /// <summary>A prediction, its outcome, or both.</summary>
-    private sealed record Pair(LoggedPrediction? Prediction, GroundTruthOutcome? Outcome)
+    /// <summary>A prediction with its outcome, if it has one.</summary>
+    private sealed record Pair(LoggedPrediction Prediction, GroundTruthOutcome? Outcome)
     {
         public JoinedRow? Joined { get; init; }
-
-        public DateTimeOffset At => Prediction?.At ?? Outcome!.At;
     }
 }

@@ -17,7 +17,7 @@ MAX_GROWTH = 1.5
 SHOWN_PARTS = 6
 EVENTS = "artifacts/"
 # The topic holds the events, and the audit log is kept on purpose.
-UNBOUNDED = ["oml_event", "oml_event_id", "oml_audit"]
+UNBOUNDED = ["oml_block", "oml_event_id", "oml_audit"]
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:

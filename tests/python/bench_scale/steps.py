@@ -86,6 +86,8 @@ class Steps:
         config = {
             "model": self.name,
             "model_type": "trees",
+            # Any setting selects LightGBM's 100 trees, which the peers train too.
+            "trees": {"num_leaves": 31},
             "dataset": self.name,
             "input_features": {"except": [TIME]},
             "output_features": [{"name": TARGET, "type": "binary"}],

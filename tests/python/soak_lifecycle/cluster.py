@@ -1,6 +1,7 @@
 """Silo processes with API keys: one on SQLite, or several on PostgreSQL."""
 
 import hashlib
+import os
 import secrets
 import shutil
 import signal
@@ -39,7 +40,8 @@ class Cluster:
         self._settings = settings | {"Security:ApiKeys": f"root:{hashlib.sha256(self.key.encode()).hexdigest()}"}
         self._data = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="oml-lifecycle-")))
         self._backup = self._data / "backup"
-        self._database = self._start_database(cleanup) if self._needs_database() else None
+        self._database_port = find_port()
+        self._database = self._create_database(cleanup) if self._needs_database() else None
         cleanup.callback(self._stop_all, signal.SIGKILL)
         self.start_missing()
 
@@ -83,7 +85,7 @@ class Cluster:
     def _needs_database(self) -> bool:
         return len(self.urls) > 1
 
-    def _start_database(self, cleanup: ExitStack) -> str:
+    def _create_database(self, cleanup: ExitStack) -> str:
         # PostgreSQL may run as another user.
         self._data.chmod(0o755)
         cleanup.callback(self._run, "postgres", "stop", self._data / "postgres")
@@ -94,7 +96,16 @@ class Cluster:
             "Storage:Database:Provider": "PostgreSql",
             "Storage:Artifacts:Kind": "PostgreSql",
         }
-        return self._run("postgres", "start", self._data / "postgres", str(find_port()))
+        return self.start_database()
+
+    def start_database(self) -> str:
+        return self._run("postgres", "start", self._data / "postgres", str(self._database_port))
+
+    def crash_database(self) -> None:
+        """Ends PostgreSQL without a checkpoint, so that its next start recovers from the log."""
+        (lock,) = (self._data / "postgres").rglob("postmaster.pid")
+        os.kill(int(lock.read_text().split()[0]), signal.SIGQUIT)
+        wait_for("PostgreSQL to exit", lambda: not lock.exists())
 
     def start_missing(self) -> None:
         missing = [silo for silo in range(len(self.urls)) if silo not in self._processes]

@@ -65,6 +65,7 @@ internal static class GrpcMessages
             Version = int.Parse(message.ModelVersion, CultureInfo.InvariantCulture),
             Id = message.Id.Length > 0 ? message.Id : null,
             Outputs = outputs,
+            IsUnstored = message.Parameters.ContainsKey("prediction_stored"),
             PredictionId =
                 message.Parameters.TryGetValue("prediction_id", out var given)
                 && PredictionId.TryParse(

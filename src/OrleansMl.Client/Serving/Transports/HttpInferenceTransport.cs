@@ -155,6 +155,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             ? result with
             {
                 PredictionId = PredictionId.Parse(id.ToString()),
+                IsUnstored = response.Headers.NonValidated.Contains("X-Prediction-Stored"),
             }
             : result;
     }

@@ -64,6 +64,18 @@ internal sealed class ModelDefinition<TRow, TLabel>
             Interval = options.Interval,
             Calibrate = options.Calibrate,
         };
+
+        // These are settings of the loop, so they are no part of the fingerprint, and changing them does not train again.
+        if (Policy.DefaultOutcome is { } outcome)
+            Training = Training with { DefaultOutcome = (options.Wait!.Value, outcome) };
+
+        // By the key, the loop recognizes its outcomes among a later training's rows. Inputs that Yaml chooses would not leave it out.
+        if (
+            Training.Key is { } key
+            && JoinedViews.ValueOf(Training.Yaml, "input_features").Length == 0
+            && JoinedViews.ValueOf(Training.Yaml, "except").Length == 0
+        )
+            Training = Training with { Keep = [.. Training.Keep, key] };
     }
 
     public string Name { get; }

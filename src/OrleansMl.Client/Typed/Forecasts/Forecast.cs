@@ -23,7 +23,7 @@ public sealed record Forecast
     [Id(3)]
     public required double Lower { get; init; }
 
-    /// <summary>The upper end of the interval.</summary>
+    /// <summary>The upper end of the interval. It can be below <see cref="Value"/> if nearly all values are 0.</summary>
     [Id(4)]
     public required double Upper { get; init; }
 

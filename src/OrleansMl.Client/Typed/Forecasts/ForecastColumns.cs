@@ -74,7 +74,7 @@ internal sealed class ForecastColumns<TRow>(ForecastOptions<TRow> options)
             ("horizon", options.Horizon),
             ("interval", options.Interval),
             ("seasons", JsonSerializer.SerializeToNode(options.Seasons)),
-            ("gaps", options.GapsAreZero ? "zero" : null),
+            ("gaps", options.GapsAreZero is { } areZero ? (areZero ? "zero" : "missing") : null),
             (
                 "duplicates",
                 options is { Step: not null, Duplicates: DuplicateRows.Reject }

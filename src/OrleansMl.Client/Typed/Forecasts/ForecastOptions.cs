@@ -25,8 +25,8 @@ public sealed record ForecastOptions<TRow> : TaskOptions
     /// <summary>One or two seasonal periods in steps, the shorter first. Default: detected.</summary>
     public IReadOnlyList<int>? Seasons { get; init; }
 
-    /// <summary>Whether a step without a row has the value 0. By default, its value is unknown.</summary>
-    public bool GapsAreZero { get; init; }
+    /// <summary>Whether a step without a row has the value 0. By default, it has if <see cref="Step"/> sums the rows and no property is known. Otherwise its value is unknown, and training on rows with many gaps fails until you set this.</summary>
+    public bool? GapsAreZero { get; init; }
 
     /// <summary>How several rows of one series and time are merged. By default, they are rejected, or summed if <see cref="Step"/> is set.</summary>
     public DuplicateRows Duplicates { get; init; }

@@ -9,10 +9,13 @@ namespace OrleansMl.Client.Typed.Lifecycle;
 internal sealed record ColumnRoles(
     RowMember? Key,
     RowMember? Time,
+    RowMember? KnownAt,
     RowMember? Weight,
     IReadOnlyList<RowMember> Kept
 )
 {
+    private const string Dates = "a DateTime, DateTimeOffset or DateOnly";
+
     /// <exception cref="InvalidInputException">A member has the wrong type, or reveals the label.</exception>
     public static ColumnRoles Of<TRow>(RowMember? label, TrainingOptions<TRow> options)
     {
@@ -38,13 +41,8 @@ internal sealed record ColumnRoles(
                 ),
             options.Time is null
                 ? null
-                : Select(
-                    nameof(options.Time),
-                    options.Time,
-                    label,
-                    "a DateTime, DateTimeOffset or DateOnly",
-                    ColumnKind.Date
-                ),
+                : Select(nameof(options.Time), options.Time, label, Dates, ColumnKind.Date),
+            SelectKnownAt(options),
             weight,
             [
                 .. options
@@ -93,6 +91,25 @@ internal sealed record ColumnRoles(
             ColumnKind.Boolean,
             ColumnKind.Date
         );
+
+    private static RowMember? SelectKnownAt<TRow>(TrainingOptions<TRow> options)
+    {
+        if (options.KnownAt is null)
+            return null;
+
+        var known = Select(
+            nameof(options.KnownAt),
+            options.KnownAt,
+            label: null,
+            Dates,
+            ColumnKind.Date
+        );
+        return options.Time is null || RowType.Select(options.Time).Name == known.Name
+            ? throw new InvalidInputException(
+                "KnownAt needs Time, another property that says when a row happened."
+            )
+            : known;
+    }
 
     private static InvalidInputException WrongType(
         string option,

@@ -9,7 +9,7 @@ namespace OrleansMl.Client.Typed.Lifecycle;
 /// <summary>Runs searches that other silos may be running at the same time.</summary>
 internal static class SharedSearches
 {
-    public const string Kind = "search";
+    private const string Kind = "search";
 
     /// <summary>Returns the ID that the cluster gives to the run of a search's final model.</summary>
     public static string FinalRunOf(string search) => $"{search}-best";
@@ -23,20 +23,32 @@ internal static class SharedSearches
         CancellationToken cancellationToken
     )
     {
+        OrleansMlException? conflict = null;
         try
         {
             if (
-                await cluster.SubmitSearchAsync(id, document, cancellationToken) is
+                await cluster.SubmitTaskAsync(Kind, id, document, cancellationToken) is
                 { Phase: WorkPhase.Failed or WorkPhase.Cancelled }
             )
                 await cluster.ResumeTaskAsync(id, cancellationToken);
         }
         catch (OrleansMlException error) when (error.Code == OrleansMlErrorCodes.Conflict)
         {
-            // Another caller was first. The ID is a hash of the rows and the options, so its search is this one.
+            // If another caller was first, its search is this one, because the ID is a hash of the rows and the options.
+            conflict = error;
         }
 
-        var task = await cluster.WaitForTaskAsync(id, cancellationToken);
+        WorkSnapshot task;
+        try
+        {
+            task = await cluster.WaitForTaskAsync(id, cancellationToken);
+        }
+        catch (OrleansMlException error)
+            when (conflict is not null && error.Code == OrleansMlErrorCodes.NotFound)
+        {
+            throw conflict;
+        }
+
         return task.Phase is WorkPhase.Succeeded
             ? JsonSerializer.Deserialize<SearchState>(task.Result!, ContractsJson.Options)!
             : throw new OrleansMlException(

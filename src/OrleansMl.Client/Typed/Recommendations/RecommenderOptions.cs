@@ -15,7 +15,7 @@ public sealed record RecommenderOptions<TRow>
     /// <summary>Whether lists may include items that the user has taken. Default: true if at least 1% of the events are repeats.</summary>
     public bool? Repeats { get; init; }
 
-    /// <summary>A bool property that says whether an event shows interest. Other events only count as seen. Default: all show interest.</summary>
+    /// <summary>A bool property that says whether an event shows interest. Other events hide their item, unless they often precede interest, as views do. Default: all show interest.</summary>
     public Expression<Func<TRow, bool>>? Interest { get; init; }
 
     /// <summary>The dataset that gets the rows as its next version. Default: the model's name.</summary>

@@ -27,8 +27,8 @@ internal sealed class WindowHistory(IClusterCalls cluster, WindowEvents events) 
         await _spool.AddAsync(events.Write(row), cancellationToken);
     }
 
-    /// <summary>Creates or updates the topic, the dataset and the views, and returns once the views can be read.</summary>
-    public async Task DeclareAsync(CancellationToken cancellationToken)
+    /// <summary>Stores the events as a dataset.</summary>
+    public Task ImportAsync(string dataset, CancellationToken cancellationToken)
     {
         var rows = Math.Min(_rows, MaxCheckedKeys);
         if (_keys.Count < MinDistinctKeys * rows)
@@ -37,6 +37,20 @@ internal sealed class WindowHistory(IClusterCalls cluster, WindowEvents events) 
                     $"Key: expected a different value in each row, because rows with equal keys count once in Windows, but {events.Key.Place} has {_keys.Count:N0} values in {rows:N0} rows."
                 )
             );
+
+        return cluster.ImportOnceAsync(
+            dataset,
+            _spool,
+            events.Import,
+            _spool.Hash,
+            cancellationToken
+        );
+    }
+
+    /// <summary>Creates or updates the dataset, the topic and the views, and returns once the views can be read.</summary>
+    public async Task DeclareAsync(CancellationToken cancellationToken)
+    {
+        await ImportAsync(events.Name, cancellationToken);
 
         // A new history reads the topic from its beginning, which must then still have the events that the windows reach.
         var hours = events.Longest.TotalHours + TopicSpec.Default.RetentionHours;
@@ -51,13 +65,6 @@ internal sealed class WindowHistory(IClusterCalls cluster, WindowEvents events) 
                 cancellationToken
             );
 
-        await cluster.ImportOnceAsync(
-            events.Name,
-            _spool,
-            events.Import,
-            _spool.Hash,
-            cancellationToken
-        );
         foreach (var (name, document) in events.Views)
             await cluster.SaveViewAsync(name, document, cancellationToken);
         foreach (var (name, _) in events.Views)

@@ -17,11 +17,7 @@ internal sealed record WindowPlan(RowMember Key, RowMember Time, IReadOnlyList<W
     )
     {
         if (options.Windows.Count == 0)
-            return roles.Time is null
-                ? null
-                : throw new InvalidInputException(
-                    "Time applies only to Windows, which is empty. To split the rows by time, set Splits.Time."
-                );
+            return null;
         if (roles is not { Key: { } key, Time: { } time })
             throw new InvalidInputException(
                 roles.Time is null
@@ -42,6 +38,13 @@ internal sealed record WindowPlan(RowMember Key, RowMember Time, IReadOnlyList<W
             if (window.Value?.Path.Any(step => ignored.Contains(step.Name)) is true)
                 throw new InvalidInputException(
                     $"{option}.Value: expected a property that is known at prediction time, but {window.Value.Place} is in Ignore."
+                );
+            if (
+                roles.KnownAt is { } known
+                && (window.By.Name == known.Name || window.Value?.Name == known.Name)
+            )
+                throw new InvalidInputException(
+                    $"{option}: expected a property that is known at prediction time, but {known.Place} is KnownAt."
                 );
             if (windows.Exists(other => other.Name == window.Name))
                 throw new InvalidInputException($"{option} repeats the window {window.Name}.");

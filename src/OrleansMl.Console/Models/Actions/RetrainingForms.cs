@@ -122,9 +122,20 @@ internal static class RetrainingForms
                 Placeholder = "a twentieth of the rows",
                 IsAdvanced = true,
             },
-            new("durable", "Store each prediction before its response", FormFieldKind.Checkbox)
+            new("durable", "Store each prediction before its response")
             {
-                Default = current.Durable ? "true" : null,
+                Default = current.Durable switch
+                {
+                    true => "true",
+                    false => "false",
+                    null => null,
+                },
+                Choices =
+                [
+                    ("", "unless the database is down"),
+                    ("true", "always"),
+                    ("false", "never"),
+                ],
                 IsAdvanced = true,
             },
         ];
@@ -143,7 +154,7 @@ internal static class RetrainingForms
             WaitSeconds = input.Text("wait") is { } wait ? ReadSeconds(wait) : null,
             DefaultOutcome = input.Text("default-outcome"),
             MinOutcomes = input.Integer("min-outcomes") ?? current.MinOutcomes,
-            Durable = input.Flag("durable"),
+            Durable = input.Text("durable") is { } durable ? durable is "true" : null,
         };
         var command = Retrain(model).Add("--continuous");
         foreach (var field in input.Form.Fields.Where(field => field.Kind is FormFieldKind.Text))
@@ -156,7 +167,6 @@ internal static class RetrainingForms
         }
 
         command.Option("--min-outcomes", policy.MinOutcomes);
-        command.Option("--durable", policy.Durable == current.Durable ? null : policy.Durable);
         return Plan(context, input, command, new("PUT", Route, model) { Json = policy });
     }
 

@@ -27,7 +27,7 @@ public sealed record DatasetSource
     [Id(3)]
     public string? Cursor { get; init; }
 
-    /// <summary>The columns that distinguish rows with the same cursor value. If null, rows are compared by all their values.</summary>
+    /// <summary>The columns that identify a row, so that an update replaces it. If null, only a unique cursor can do that.</summary>
     [Id(4)]
     public IReadOnlyList<string>? Key { get; init; }
 

@@ -49,7 +49,7 @@ public sealed record JobNotes
     public string? ColumnMatch { get; init; }
 
     /// <summary>
-    /// A warning for each input column whose unit of measurement differs from its unit in the training data. Null if all units match.
+    /// The input columns whose unit differed from that in the training data, in a job of release 0.8.0 or earlier. Such a job is now rejected.
     /// </summary>
     [Id(30)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

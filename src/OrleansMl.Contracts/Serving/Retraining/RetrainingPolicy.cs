@@ -38,9 +38,22 @@ public sealed record RetrainingPolicy
     [Id(3)]
     public string? DefaultOutcome { get; init; }
 
-    /// <summary>Whether a prediction is stored before its response is sent, so that a crash loses none.</summary>
-    [Id(4)]
-    public bool Durable { get; init; }
+    /// <summary>
+    /// Whether a prediction is stored before its response is sent, so that a crash loses none. If null, it is, but while the database is
+    /// down or stalled, the response is sent anyway and says so. If true, the request then fails.
+    /// </summary>
+    public bool? Durable
+    {
+        get =>
+            IsAlwaysDurable ? true
+            : IsNeverDurable ? false
+            : null;
+        init
+        {
+            IsAlwaysDurable = value is true;
+            IsNeverDurable = value is false;
+        }
+    }
 
     /// <summary>The fraction of the outcomes that the intervals of a regression should cover, from 0.5 to 0.99; null for no intervals.</summary>
     [Id(5)]
@@ -58,4 +71,11 @@ public sealed record RetrainingPolicy
     /// <summary>How many new outcomes start a cycle, from 1 to 100,000. Null means a twentieth of the rows so far, from 50 to 5,000.</summary>
     [Id(8)]
     public int? MinOutcomes { get; init; }
+
+    // Release 0.8.0 cannot read a null in this field, so the third state has its own.
+    [Id(4)]
+    internal bool IsAlwaysDurable { get; init; }
+
+    [Id(9)]
+    internal bool IsNeverDurable { get; init; }
 }

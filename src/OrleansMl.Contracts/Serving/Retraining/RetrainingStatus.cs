@@ -41,7 +41,7 @@ public sealed record RetrainingStatus
     [Id(8)]
     public long HeldRows { get; init; }
 
-    /// <summary>The outcomes that the next cycle would turn into rows, counted up to 100,000.</summary>
+    /// <summary>The outcomes that have arrived or matured since the last cycle, and so count toward the next one; counted up to 100,000.</summary>
     [Id(9)]
     public long PendingOutcomes { get; init; }
 
@@ -49,9 +49,24 @@ public sealed record RetrainingStatus
     [Id(10)]
     public long UnknownOutcomes { get; init; }
 
+    /// <summary>The reports by key that had no ID and counted as repeated, although their key had been predicted again.</summary>
+    [Id(40)]
+    public long AmbiguousOutcomes { get; init; }
+
     /// <summary>The version that has the alias <c>champion</c>.</summary>
     [Id(11)]
     public int? Champion { get; init; }
+
+    /// <summary>
+    /// The fraction by which the served loss on recent outcomes is below that of a constant; negative if it is above. The loss is the RMSE,
+    /// pinball loss or log loss. Null until 50 outcomes were scored, also after a replacement, and for a model with class weights or a robust loss.
+    /// </summary>
+    [Id(30)]
+    public double? LeadOverConstant { get; init; }
+
+    /// <summary>Like <see cref="LeadOverConstant"/>, for your own latest training. Null if that was deleted, or an erasure affected it.</summary>
+    [Id(31)]
+    public double? LeadOverFirstVersion { get; init; }
 
     /// <summary>The intervals or calibrated probabilities that the policy asks for; null until the first cycle has computed them.</summary>
     [Id(12)]
@@ -67,4 +82,16 @@ public sealed record RetrainingStatus
     /// </summary>
     [Id(14)]
     public string? Topic { get; init; }
+
+    /// <summary>The other outcomes that are no rows yet, because their predictions are not mature; counted up to 100,000.</summary>
+    [Id(20)]
+    public long WaitingOutcomes { get; init; }
+
+    /// <summary>The estimated age of a prediction, in seconds, after which its outcome no longer arrives; null while that is unknown.</summary>
+    [Id(21)]
+    public double? HorizonSeconds { get; init; }
+
+    /// <summary>The dataset version with the young predictions that updates learn, as <c>NAME@VERSION</c>; null if there are none.</summary>
+    [Id(22)]
+    public string? OpenDataset { get; init; }
 }

@@ -9,10 +9,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.JoinResult")]
 public sealed record JoinResult
 {
-    /// <summary>
-    /// The number of outcomes joined with their predictions. This includes those whose predicted row a silo is about to store, which
-    /// reach the live quality a moment later.
-    /// </summary>
+    /// <summary>The number of outcomes joined with their predictions.</summary>
     [Id(0)]
     public int Joined { get; init; }
 
@@ -38,4 +35,12 @@ public sealed record JoinResult
     [Id(4)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Corrected { get; init; }
+
+    /// <summary>
+    /// How many of the <see cref="Repeated"/> outcomes may have been those of new cases: they had a key and no ID, and equaled the key's
+    /// last report, although the key had been predicted again.
+    /// </summary>
+    [Id(5)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Ambiguous { get; init; }
 }

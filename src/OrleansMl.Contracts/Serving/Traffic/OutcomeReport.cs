@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using OrleansMl.Contracts.Serving.Recommendations;
 
 namespace OrleansMl.Contracts.Serving.Traffic;
 
@@ -8,8 +7,13 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.OutcomeReport")]
 public sealed record OutcomeReport
 {
-    /// <summary>The outcome's ID, used for deduplication. The outcome's ID defaults to the prediction's ID and row.</summary>
+    /// <summary>
+    /// The report's ID for deduplication, 1 to 200 characters. It defaults to the prediction's ID and row. With a <see cref="Key"/>, it
+    /// keeps a repeated report from labeling the key's next case; the clients then generate one per call, and keep it across retries,
+    /// unless the report has a <see cref="Value"/>.
+    /// </summary>
     [Id(0)]
+    [JsonConverter(typeof(ScalarTextConverter))]
     public string? Id { get; init; }
 
     /// <summary>
@@ -38,7 +42,7 @@ public sealed record OutcomeReport
     /// <see cref="Prediction"/>.
     /// </summary>
     [Id(4)]
-    [JsonConverter(typeof(ItemIdConverter))]
+    [JsonConverter(typeof(ScalarTextConverter))]
     public string? Label { get; init; }
 
     /// <summary>The ground truth for a numeric prediction, or the grade of a ranked candidate. For a class, use <see cref="Label"/>.</summary>
@@ -61,6 +65,7 @@ public sealed record OutcomeReport
     /// rows. Without a name, the whole request is one query, and its unreported rows have the grade 0.
     /// </summary>
     [Id(8)]
+    [JsonConverter(typeof(ScalarTextConverter))]
     public string? Query { get; init; }
 
     /// <summary>Whether the outcome replaces an earlier one for the same row. Otherwise, only the first counts.</summary>
@@ -74,6 +79,7 @@ public sealed record OutcomeReport
     /// </summary>
     [Id(10)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonConverter(typeof(ScalarTextConverter))]
     public string? Key { get; init; }
 
     /// <summary>Whether the outcome cannot be observed, as for a declined loan. Continuous training then never gives the row a label.</summary>

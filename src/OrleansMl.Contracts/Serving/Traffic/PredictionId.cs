@@ -68,24 +68,25 @@ public readonly record struct PredictionId : IParsable<PredictionId>
         result = default;
         if (s is null || s.Length > 80)
             return false;
-        var parts = s.Split('-');
+        var text = s.AsSpan();
+        Span<Range> parts = stackalloc Range[5];
         if (
-            parts.Length != 4
+            text.Split(parts, '-') != 4
             || !int.TryParse(
-                parts[0],
+                text[parts[0]],
                 NumberStyles.None,
                 CultureInfo.InvariantCulture,
                 out var version
             )
             || version < 1
             || !long.TryParse(
-                parts[1],
+                text[parts[1]],
                 NumberStyles.None,
                 CultureInfo.InvariantCulture,
                 out var experiment
             )
             || !long.TryParse(
-                parts[2],
+                text[parts[2]],
                 NumberStyles.AllowHexSpecifier,
                 CultureInfo.InvariantCulture,
                 out var milliseconds
@@ -93,7 +94,7 @@ public readonly record struct PredictionId : IParsable<PredictionId>
             || milliseconds < 0
             || milliseconds > MaxMilliseconds
             || !ulong.TryParse(
-                parts[3],
+                text[parts[3]],
                 NumberStyles.AllowHexSpecifier,
                 CultureInfo.InvariantCulture,
                 out var number

@@ -48,7 +48,7 @@ public sealed record TrafficPolicy
     /// How long callers have to report the outcome of a prediction, in seconds. Later outcomes are rejected. Outcome IDs are
     /// retained for the length of the feedback window, so that duplicates can be detected.
     /// </summary>
-    /// <value>The default is 604,800, a week. Must be from 1 to 31,536,000.</value>
+    /// <value>The default is 604,800, a week; ground truth is then accepted for 60 days. Must be from 1 to 31,536,000.</value>
     [Id(6)]
     [Range(1, 31_536_000)]
     public double FeedbackWindowSeconds { get; init; } = 604_800;

@@ -44,4 +44,8 @@ public sealed record QualityReport
     /// <summary>The number of rows that were predicted in the period and stored for their outcomes. Null if outcomes are grouped by arrival.</summary>
     [Id(6)]
     public long? Predictions { get; init; }
+
+    /// <summary>The outcomes of a regression that are placeholders or lie far outside its training labels. The metrics leave them out.</summary>
+    [Id(7)]
+    public long ImplausibleLabels { get; init; }
 }

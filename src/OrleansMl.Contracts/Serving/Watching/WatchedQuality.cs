@@ -51,4 +51,11 @@ public sealed record WatchedQuality
     /// <summary>The class of all those outcomes, if they have only one.</summary>
     [Id(8)]
     public string? OnlyClass { get; init; }
+
+    /// <summary>
+    /// With continuous training, the outcomes that <see cref="Total"/> and <see cref="ByPrediction"/> leave out for now, because they are
+    /// only the early ones of their period. Null if there are none.
+    /// </summary>
+    [Id(9)]
+    public long? EarlyOutcomes { get; init; }
 }

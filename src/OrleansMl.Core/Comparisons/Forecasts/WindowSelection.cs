@@ -5,14 +5,21 @@ using OrleansMl.Core.Training.Tasks.Forecasts;
 namespace OrleansMl.Core.Comparisons.Forecasts;
 
 /// <summary>Chooses the windows on which one or two forecasts are scored.</summary>
-/// <param name="sides">The versions. The last one's table has the ground truth.</param>
+/// <param name="sides">The candidate, and then any version that it is compared with.</param>
 internal sealed class WindowSelection(IReadOnlyList<ForecastSide> sides)
 {
     private const string Test = "test";
 
-    private readonly SeriesTable _table = sides[^1].Table;
+    private readonly SeriesTable _table = ChooseReference(sides, side => side.Plan).Table;
     private readonly int _horizon = sides.Min(side => side.Plan.Horizon);
     private readonly int _minHistory = sides.Max(side => side.Plan.MinHistory());
+
+    /// <summary>
+    /// Returns the version whose table has the ground truth. That is the last, unless the candidate reads the rows differently, because
+    /// a champion that misreads them must not win on its own values.
+    /// </summary>
+    public static T ChooseReference<T>(IReadOnlyList<T> versions, Func<T, ForecastPlan> planOf) =>
+        planOf(versions[0]).ReadsRowsLike(planOf(versions[^1])) ? versions[^1] : versions[0];
 
     /// <summary>Chooses the windows of a split. Without test rows, the values after training stand in for them, or else the backtests.</summary>
     /// <param name="isSplitByTime">Whether the dataset's splits are periods.</param>
@@ -48,11 +55,8 @@ internal sealed class WindowSelection(IReadOnlyList<ForecastSide> sides)
             yield return $"The metrics omit {Plurals.Count(windows.Omitted, "value")} that a version was fitted on, or has too little history for.";
         if (sides[0].Plan.Horizon != sides[^1].Plan.Horizon)
             yield return $"The horizons differ, so only the first {Plurals.Count(_horizon, "step")} are compared.";
-        if (
-            sides[0].Plan.Gaps != sides[^1].Plan.Gaps
-            || sides[0].Plan.Duplicates != sides[^1].Plan.Duplicates
-        )
-            yield return $"The versions differ in 'gaps' or 'duplicates'. The true values follow the settings of {sides[^1].Version.Id}, which favors it.";
+        if (!sides[0].Plan.ReadsRowsLike(sides[^1].Plan))
+            yield return $"The versions differ in 'gaps' or 'duplicates'. The true values follow the settings of {sides[0].Version.Id}.";
         if (_table.Problems.Count > 0)
             yield return $"The metrics omit {_table.Problems.Count:N0} series with invalid rows. {_table.Problems.First().Value}";
 

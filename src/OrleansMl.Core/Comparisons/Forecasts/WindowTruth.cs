@@ -10,7 +10,11 @@ internal sealed class WindowTruth(ForecastSide reference, IReadOnlyList<Forecast
     private readonly WindowScales _scales = new(reference.Table.Grid, reference.Table);
 
     public ForecastEvaluator Evaluator { get; } =
-        new(reference.Version.Signature.Outputs[0].Name) { SumsSteps = false };
+        new(reference.Version.Signature.Outputs[0].Name)
+        {
+            SumsSteps = false,
+            IsIntermittent = AreMostIntermittent(reference.Table),
+        };
 
     /// <summary>Returns each row's score; null where it has no finite forecast.</summary>
     public ScoredRow?[] Score(IEnumerable<PredictedValue?> forecasts) =>
@@ -38,6 +42,10 @@ internal sealed class WindowTruth(ForecastSide reference, IReadOnlyList<Forecast
         var mean = values.Average();
         return values.Average(value => (value - mean) * (value - mean));
     }
+
+    private static bool AreMostIntermittent(SeriesTable table) =>
+        2 * table.Series.Values.Count(series => SeriesMath.IsIntermittent(series.Values))
+        > table.Series.Count;
 
     private double ActualOf(ForecastRow row)
     {

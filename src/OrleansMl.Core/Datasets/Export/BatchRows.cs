@@ -16,29 +16,23 @@ public static class BatchRows
         if (rows == batch.Rows)
             return batch;
 
-        var columns = batch.Columns.Select(values => new ColumnBatch
+        var range = start..(start + rows);
+        return new DatasetBatch(
+            rows,
+            batch.Splits[range],
+            [.. batch.Columns.Select(values => values.Slice(start, rows, batch.Rows))]
+        )
         {
-            Numbers = Cut(values.Numbers),
-            Integers = Cut(values.Integers),
-            Booleans = Cut(values.Booleans),
-            Texts = Cut(values.Texts),
-            Tensors = Cut(values.Tensors),
-            Missing = Cut(values.Missing),
-            Pixels = Cut(values.Pixels),
-            Vectors = Cut(values.Vectors),
-        });
-        return new DatasetBatch(rows, Cut(batch.Splits)!, [.. columns])
-        {
-            Lines = Cut(batch.Lines),
+            Lines = batch.Lines?[range],
             File = batch.File,
         };
-
-        T[]? Cut<T>(T[]? values)
-        {
-            var width = (values?.Length ?? 0) / batch.Rows;
-            return values?[(start * width)..((start + rows) * width)];
-        }
     }
+
+    /// <summary>Cuts batches into slices of at most a number of rows.</summary>
+    public static IEnumerable<DatasetBatch> Limit(IEnumerable<DatasetBatch> batches, int maxRows) =>
+        from batch in batches
+        from part in Enumerable.Range(0, ((batch.Rows - 1) / maxRows) + 1)
+        select Slice(batch, part * maxRows, Math.Min(maxRows, batch.Rows - (part * maxRows)));
 
     /// <summary>Joins small neighbors that come from the same file, because each batch becomes a row group.</summary>
     /// <param name="batches">Batches that were read from shards with the same columns. Either all have lines, or none.</param>
@@ -77,7 +71,17 @@ public static class BatchRows
     )
     {
         ArgumentNullException.ThrowIfNull(batch);
-        int[] rows = [.. Enumerable.Range(0, batch.Rows).Where(keeps)];
+        return Take(batch, schema, [.. Enumerable.Range(0, batch.Rows).Where(keeps)]);
+    }
+
+    /// <summary>Copies the rows at some indexes, in that order.</summary>
+    public static DatasetBatch Take(
+        DatasetBatch batch,
+        IReadOnlyList<DatasetColumn> schema,
+        int[] rows
+    )
+    {
+        ArgumentNullException.ThrowIfNull(batch);
         var columns = batch.Columns.Zip(schema, (values, column) =>
             Copy(values, rows, column.Shape.Aggregate(1, (a, b) => a * b))
         );

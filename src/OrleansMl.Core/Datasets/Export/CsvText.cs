@@ -56,8 +56,8 @@ public static class CsvText
     public static ReadOnlySpan<char> RemoveGuard(ReadOnlySpan<char> cell) =>
         cell is [Guard, ..] && NeedsGuard(cell) ? cell[1..] : cell;
 
-    // A formula that already has apostrophes in front gets one more, so that removing the guard is unambiguous.
-    private static bool NeedsGuard(ReadOnlySpan<char> text)
+    /// <summary>Whether a string is written with an apostrophe. A formula that already has some gets one more, so that removing it is unambiguous.</summary>
+    public static bool NeedsGuard(ReadOnlySpan<char> text)
     {
         text = text.TrimStart(Guard);
         if (text is ['\t' or '\r' or '\n', ..])

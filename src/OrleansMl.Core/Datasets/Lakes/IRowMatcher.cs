@@ -14,4 +14,12 @@ public interface IRowMatcher
         IReadOnlyList<(ShardRange Rows, IReadOnlyList<DatasetColumn> Schema)> stale,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Returns, for each stored shard, the rows whose key is also that of an added row; null for a shard without any.</summary>
+    Task<IReadOnlyList<RowSet?>> MatchKeysAsync(
+        IReadOnlyList<DatasetShard> stored,
+        IReadOnlyList<DatasetShard> added,
+        IReadOnlyList<DatasetColumn> key,
+        CancellationToken cancellationToken
+    );
 }

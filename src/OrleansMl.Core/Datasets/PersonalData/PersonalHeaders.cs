@@ -40,7 +40,7 @@ internal static partial class PersonalHeaders
     }
 
     /// <summary>Turns <c>customerDOB_2</c> into <c>customer dob</c>.</summary>
-    private static string ToWords(string header) =>
+    public static string ToWords(string header) =>
         WordBoundary().Replace(header, " ").Trim().ToLowerInvariant();
 
     [GeneratedRegex(@"\P{L}+|(?<=\p{Ll})(?=\p{Lu})", Options)]

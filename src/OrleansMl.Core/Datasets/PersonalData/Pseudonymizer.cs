@@ -38,7 +38,8 @@ public sealed class Pseudonymizer(ReadOnlyMemory<byte> key) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _hash.Dispose();
 
-    private static bool IsPseudonym(string value) =>
+    /// <summary>Checks whether a value has the form of a pseudonym.</summary>
+    public static bool IsPseudonym(string value) =>
         value.Length == Prefix.Length + (2 * Bytes)
         && value.StartsWith(Prefix, StringComparison.Ordinal)
         && !value.AsSpan(Prefix.Length).ContainsAnyExcept(HexDigits);

@@ -28,9 +28,13 @@ public sealed record EventIdentity(CorrectionRule Rule, IReadOnlyList<DatasetCol
                 [.. view.EventId.Select(name => IdColumn(table, schema, name))]
             );
 
+        // Two orders of one day look like an order and its correction, so only the view can say which they are.
+        if (view.Corrections is not true)
+            return None;
+
         // A topic's publication times differ for any two events, so only an explicit available_at marks a row as a later revision.
         var time = view.Time ?? FeatureColumns.Published;
-        if (!view.Corrections || view.Known is null || view.Known == time)
+        if (view.Known is null || view.Known == time)
             return None;
 
         // The newest row wins anyway.

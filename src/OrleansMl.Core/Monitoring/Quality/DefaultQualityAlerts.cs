@@ -24,6 +24,9 @@ public sealed class DefaultQualityAlerts(
     /// </summary>
     public RetrainingPolicy? Retraining { get; init; }
 
+    /// <summary>The outcomes of later predictions are a selection until their window is complete, so their loss says nothing. Null if that is unknown.</summary>
+    public DateTimeOffset? MatureBefore { get; init; }
+
     /// <summary>Returns the changes. <see cref="AlertChanges.Standing"/> also holds updated alerts of other kinds, and cleared ones.</summary>
     /// <param name="windows">The windows of predictions, oldest first.</param>
     /// <param name="closedThrough">The end of the last window whose inputs have been checked.</param>
@@ -45,7 +48,8 @@ public sealed class DefaultQualityAlerts(
                 incidents,
                 closedThrough,
                 feedbackPeriod,
-                Retraining
+                Retraining,
+                MatureBefore
             );
             foreach (var incident in incidents)
             {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Parsing;
 using OrleansMl.Core.Serving.Traffic;
 using static System.FormattableString;
 
@@ -21,6 +22,7 @@ public static class FeedbackRules
     /// <summary>Checks outcomes; those that are too late are left out and counted.</summary>
     /// <param name="canaryStep">The step of a running canary, in which an outcome without a prediction ID counts.</param>
     /// <param name="period">How long outcomes are accepted; null for the policy's feedback window.</param>
+    /// <param name="truthPeriod">How long ground truth is accepted; null for the same.</param>
     /// <exception cref="InvalidInputException">An outcome is invalid. The message gives its index.</exception>
     /// <exception cref="NotFoundException">An outcome refers to a version that does not exist.</exception>
     public static CheckedFeedback Check(
@@ -30,7 +32,8 @@ public static class FeedbackRules
         int latestVersion,
         DateTimeOffset now,
         int? canaryStep = null,
-        TimeSpan? period = null
+        TimeSpan? period = null,
+        TimeSpan? truthPeriod = null
     )
     {
         ArgumentNullException.ThrowIfNull(outcomes);
@@ -44,10 +47,11 @@ public static class FeedbackRules
         var late = 0;
         var unknownKeys = 0;
         var oldest = now - (period ?? TimeSpan.FromSeconds(policy.FeedbackWindowSeconds));
+        var oldestTruth = now - truthPeriod ?? oldest;
         for (var i = 0; i < outcomes.Count; i++)
         {
-            // A key that was found has been replaced by its prediction.
-            if (outcomes[i] is { Key: not null })
+            // A key that was found has got its prediction.
+            if (outcomes[i] is { Key: not null, Prediction: null or { IsNone: true } })
             {
                 unknownKeys++;
                 continue;
@@ -60,12 +64,12 @@ public static class FeedbackRules
                         $"outcomes[{i}]: version {entry.Version} does not exist; the latest is {latestVersion}."
                     )
                 );
-            if (entry.PredictedAt < oldest)
-            {
+            var isValueLate = outcomes[i].Value is not null && entry.PredictedAt < oldest;
+            if (isValueLate || entry.PredictedAt < oldestTruth)
                 late++;
+            if (entry.PredictedAt < oldestTruth)
                 continue;
-            }
-            if (outcomes[i].Value is not null)
+            if (outcomes[i].Value is not null && !isValueLate)
                 entries.Add(
                     entry with
                     {
@@ -149,22 +153,10 @@ public static class FeedbackRules
             );
     }
 
-    // PostgreSQL text cannot contain NUL.
     private static void CheckText(string? text, int max, string place)
     {
-        if (
-            text is not null
-            && (
-                text.Length == 0
-                || text.Length > max
-                || text.Contains('\0', StringComparison.Ordinal)
-            )
-        )
-            throw new InvalidInputException(
-                Invariant(
-                    $"{place}: expected 1 to {max} characters without NUL (U+0000), got a string of {text.Length} characters."
-                )
-            );
+        if (text is not null && TextLimit.FindProblem(text, max) is { } problem)
+            throw new InvalidInputException($"{place}: {problem}");
     }
 
     private static GroundTruthOutcome? ReadGroundTruth(OutcomeReport outcome, string place)
@@ -189,7 +181,7 @@ public static class FeedbackRules
             throw new InvalidInputException(
                 Invariant($"{place}.actual: expected a finite number, got {actual}.")
             );
-        if (outcome.Row is < 0 or > MaxRow)
+        if (outcome is { Key: null, Row: < 0 or > MaxRow })
             throw new InvalidInputException(
                 Invariant(
                     $"{place}.row: expected a row index from 0 to {MaxRow}, got {outcome.Row}."
@@ -207,6 +199,8 @@ public static class FeedbackRules
             Query = outcome.Query,
             HasSpans = outcome.Spans is not null,
             IsCorrection = outcome.Correction,
+            Key = outcome.Key,
+            ReportId = outcome.Id,
         };
     }
 

@@ -22,11 +22,17 @@ public sealed record GroundTruthOutcome(
     /// <summary>Whether <see cref="Label"/> holds the reported spans as JSON.</summary>
     public bool HasSpans { get; init; }
 
+    /// <summary>When the report arrived; null for a default outcome.</summary>
+    public DateTimeOffset? KnownAt { get; init; }
+
     /// <summary>Whether the outcome replaces an earlier one.</summary>
     public bool IsCorrection { get; init; }
 
-    /// <summary>Whether a silo has yet to store the predicted row. The outcome is then held until it has.</summary>
-    public bool IsEarly { get; init; }
+    /// <summary>The key by which the row was found; null if the report named its prediction.</summary>
+    public string? Key { get; init; }
+
+    /// <inheritdoc cref="KeyedReport.Id"/>
+    public string? ReportId { get; init; }
 
     /// <summary>Whether the row has no outcome and must never get one.</summary>
     public bool IsUnobservable => Label is null && Actual is null;

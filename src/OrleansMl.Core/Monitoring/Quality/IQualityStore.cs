@@ -8,27 +8,22 @@ namespace OrleansMl.Core.Monitoring.Quality;
 /// </summary>
 public interface IQualityStore
 {
-    /// <summary>Stores predictions and joins any whose outcomes arrived first. Skips rows that are already stored.</summary>
+    /// <summary>Stores predictions, and counts them in their windows. Skips rows that are already stored.</summary>
     /// <param name="predictions">Whole requests.</param>
-    /// <returns>How many were joined.</returns>
     /// <exception cref="Contracts.InvalidInputException">The database rejects one of the rows.</exception>
-    Task<int> AddAsync(
-        JoinContext context,
+    Task AddAsync(
+        string model,
+        int windowSeconds,
         IReadOnlyList<LoggedPrediction> predictions,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Joins outcomes with their predictions and adds them to the window and to their experiment in one transaction. Each prediction row is joined once.</summary>
+    /// <summary>
+    /// Joins outcomes with their predictions and adds them to the window and to their experiment, in one transaction. A row's first report
+    /// counts, and replaces a default outcome. A correction replaces that report in the windows that counted it.
+    /// </summary>
     /// <returns>A status for each outcome.</returns>
     Task<JoinStatus[]> JoinAsync(
-        JoinContext context,
-        IReadOnlyList<GroundTruthOutcome> outcomes,
-        CancellationToken cancellationToken
-    );
-
-    /// <summary>Replaces the outcomes of joined rows, in the windows that counted them, in one transaction.</summary>
-    /// <returns>How many differed from the stored ones.</returns>
-    Task<int> CorrectAsync(
         JoinContext context,
         IReadOnlyList<GroundTruthOutcome> outcomes,
         CancellationToken cancellationToken

@@ -9,7 +9,7 @@ public enum JoinStatus
     /// <summary>Its row is not stored, or cannot be scored against it.</summary>
     Unknown,
 
-    /// <summary>It was counted, or will be when its prediction is stored.</summary>
+    /// <summary>It was counted.</summary>
     Joined,
 
     /// <summary>It replaced a different outcome.</summary>

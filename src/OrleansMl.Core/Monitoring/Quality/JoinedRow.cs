@@ -17,17 +17,6 @@ public sealed record JoinedRow(
     /// <summary>Returns the row as it was before its outcome.</summary>
     public JoinedRow WithoutOutcome() => new(Prediction, null, null);
 
-    /// <summary>Returns the row with another outcome; null if it has none that counts, the same one, or if the other does not fit.</summary>
-    public JoinedRow? Correct(GroundTruthOutcome outcome, TaskEvaluator evaluator)
-    {
-        var corrected = this with { Outcome = outcome };
-        var differs =
-            Outcome is not null
-            && (Outcome.Label, Outcome.Actual, Outcome.Query)
-                != (outcome.Label, outcome.Actual, outcome.Query);
-        return differs && corrected.Score(evaluator) is not null ? corrected : null;
-    }
-
     /// <summary>Scores the row; null if its ground truth is missing or does not fit the prediction.</summary>
     public ScoredRow? Score(TaskEvaluator evaluator) =>
         Outcome is null

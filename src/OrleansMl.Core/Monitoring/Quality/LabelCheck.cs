@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks.Classification;
+using OrleansMl.Core.Training.Tasks.Regression;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;
@@ -38,6 +39,24 @@ internal static class LabelCheck
                 "The labels look inverted: the model gives the reported class less weight than the other one."
             );
 
+        // The loss leaves implausible labels out, so it cannot show them.
+        var implausible = (double)sums[RegressionEvaluator.Implausible].Count / sums.Rows;
+        if (implausible < MinUnmatched)
+            return FindChangedNumbers(sums, isLossHigh);
+        return FindChangedNumbers(sums, isLossHigh: true)
+            ?? (
+                "implausible_labels",
+                Invariant(
+                    $"{100 * implausible:0}% of the reported numbers are placeholders, or lie far outside the training labels. The metrics leave them out."
+                )
+            );
+    }
+
+    private static (string Cause, string Message)? FindChangedNumbers(
+        MetricSums sums,
+        bool isLossHigh
+    )
+    {
         var numbers = sums[OutcomeSums.ActualByPredicted];
         var correlation =
             numbers.CrossDeviations
@@ -61,7 +80,10 @@ internal static class LabelCheck
                     "The labels look inverted: they have the opposite sign of the predictions."
                 )
                 : null;
-        if (factor is > 1 / MinFactor and < MinFactor)
+
+        // A shift or more noise also changes the size of the labels, but leaves their slope on the predictions near 1.
+        var slope = numbers.CrossDeviations / numbers.DenominatorDeviations;
+        if (factor is > 1 / MinFactor and < MinFactor || Math.Log(slope, factor) < 0.5)
             return null;
 
         var size =

@@ -146,13 +146,19 @@ public sealed class LiveTask(ModelVersionSnapshot version)
         if (TaskRegistry.Of(signature) is OwnLossTask)
             signature = signature with { Objective = null };
 
-        // Only the evaluations record that an output is a quantile.
         var evaluator = TaskEvaluator.Of(signature);
-        return
-            evaluator is RegressionEvaluator
-            && version.Signature.Outputs is [var output, ..]
-            && TrainedOutputs.Find(version, output.Name)?.Quantile is { } quantile
-            ? new RegressionEvaluator(quantile)
-            : evaluator;
+        if (
+            evaluator is not RegressionEvaluator
+            || version.Signature.Outputs is not [var output, ..]
+        )
+            return evaluator;
+
+        // Only the evaluations record that an output is a quantile.
+        return new RegressionEvaluator(TrainedOutputs.Find(version, output.Name)?.Quantile)
+        {
+            Labels = version.Lineage.Data?.Labels is { } labels
+                ? new(labels.Low, labels.High)
+                : null,
+        };
     }
 }

@@ -16,6 +16,10 @@ internal sealed record OutcomeBlock(DateTimeOffset From, DateTimeOffset To, Metr
 
     public bool IsComplete => OutcomeFraction >= CompleteFraction;
 
+    /// <summary>Returns whether its outcomes are only the early ones. A few missing ones can be most of a rare class, so all are needed.</summary>
+    /// <param name="matureBefore">Null if delays are unknown.</param>
+    public bool IsYoung(DateTimeOffset? matureBefore) => To > matureBefore && OutcomeFraction < 1;
+
     /// <summary>Groups windows, oldest first. The newest are left out while their outcomes are too few.</summary>
     public static IEnumerable<OutcomeBlock> Of(IEnumerable<QualityWindow> windows)
     {

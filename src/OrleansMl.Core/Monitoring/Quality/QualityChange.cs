@@ -155,7 +155,10 @@ public sealed record QualityChange(SumsKey Key, MetricSums Removed, MetricSums A
                 continue;
             }
 
-            var whole = SumUnit(evaluator, [.. unit]);
+            var whole =
+                evaluator.Unit is EvaluationUnit.Row
+                    ? SumRows(evaluator, reported)
+                    : SumUnit(evaluator, [.. unit]);
             var latest = reported.MaxBy(row => (row.IsInPredictionWindow, row.Window!.Begin))!;
             units.AddRange(KeysOf(latest).Select(key => (key, whole)));
         }
@@ -185,13 +188,35 @@ public sealed record QualityChange(SumsKey Key, MetricSums Removed, MetricSums A
     private static SumsKey PredictionKeyOf(JoinedRow row) =>
         SumsKey.OfPrediction(row.Prediction.At, row.Window!.Seconds, row.Prediction.Version);
 
-    private static string? UnitOf(TaskEvaluator evaluator, JoinedRow row) =>
+    // Independent rows are summed together if they count in the same places.
+    private static object? UnitOf(TaskEvaluator evaluator, JoinedRow row) =>
         evaluator.Unit switch
         {
             EvaluationUnit.Query => row.Outcome?.Query,
             EvaluationUnit.Series => row.Prediction.Value.Unit,
-            _ => Invariant($"{row.Prediction.Row}"),
+            _ when row.Window is null => null,
+            _ => (
+                row.Window,
+                row.IsInPredictionWindow,
+                PredictionKeyOf(row),
+                row.Prediction.Reference,
+                row.Prediction.Experiment,
+                row.Prediction.CanaryStep
+            ),
         };
+
+    private static MetricSums SumRows(TaskEvaluator evaluator, List<JoinedRow> rows)
+    {
+        var sums = new MetricSums();
+        foreach (var row in rows)
+        {
+            if (row.Score(evaluator) is { } scored)
+                evaluator.Add(sums, scored);
+        }
+
+        sums.Rows = rows.Count;
+        return sums;
+    }
 
     private static MetricSums SumUnit(TaskEvaluator evaluator, List<JoinedRow> rows)
     {

@@ -39,7 +39,8 @@ internal sealed class QualityDiagnosis
         IReadOnlyList<AlertSnapshot> incidents,
         DateTimeOffset closedThrough,
         TimeSpan feedbackPeriod,
-        RetrainingPolicy? retraining = null
+        RetrainingPolicy? retraining = null,
+        DateTimeOffset? matureBefore = null
     )
     {
         _retraining = retraining;
@@ -55,7 +56,7 @@ internal sealed class QualityDiagnosis
                 .ListClasses(total)
                 .ToDictionary(each => each.Name, each => (double)each.Loss.Count / total.Rows);
 
-        foreach (var block in _blocks)
+        foreach (var block in _blocks.Where(block => !block.IsYoung(matureBefore)))
             Judge(block, isClosed: block.To <= closedThrough);
         JudgeOneClass(closedThrough, feedbackPeriod);
     }

@@ -50,6 +50,17 @@ public static class QualityPolicies
     }
 
     /// <summary>
+    /// Returns how long ground truth is accepted, and predictions are kept for it. Unless the policy has a window of its own, that is the
+    /// default waiting time, because a short deadline would make the live quality that of the quick outcomes.
+    /// </summary>
+    public static TimeSpan GroundTruthPeriodOf(ServingPolicy policy) =>
+        policy.Retraining is null
+        && Of(policy) is not null
+        && (policy.Traffic ?? NoRouting).FeedbackWindowSeconds == NoRouting.FeedbackWindowSeconds
+            ? DefaultWait
+            : FeedbackPeriodOf(policy);
+
+    /// <summary>
     /// Completes a new policy. One that omits continuous training keeps it, so that changing another section does not stop it. Continuous
     /// training needs every prediction to be stored.
     /// </summary>

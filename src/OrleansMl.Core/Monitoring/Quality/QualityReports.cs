@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Classification;
+using OrleansMl.Core.Training.Tasks.Regression;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -39,11 +40,13 @@ public static class QualityReports
 
     /// <summary>Adds each version's quality by the time of its predictions, and its test score.</summary>
     /// <param name="windows">The windows of predictions, oldest first.</param>
+    /// <param name="matureBefore">The outcomes of later predictions are a selection, until their window is complete.</param>
     public static IReadOnlyList<WatchedQuality> AddPredictions(
         IReadOnlyList<WatchedQuality> reports,
         IReadOnlyList<QualityWindow> windows,
         IReadOnlyDictionary<int, LiveTask> tasks,
-        IReadOnlyDictionary<string, int> aliases
+        IReadOnlyDictionary<string, int> aliases,
+        DateTimeOffset? matureBefore = null
     )
     {
         const int MaxPoints = 400;
@@ -78,8 +81,15 @@ public static class QualityReports
             var span =
                 own[0].Seconds
                 * (((own[^1].Begin - own[0].Begin) / own[0].Seconds / MaxPoints) + 1);
+            var early = own.Where(window => window.IsYoung(matureBefore))
+                .Sum(window => window.Tally.Rows);
+            own = own.ConvertAll(window =>
+                window.IsYoung(matureBefore) ? window.WithoutOutcomes() : window
+            );
             return report with
             {
+                Total = early == 0 ? report.Total : Summarize(own, task.Evaluator, withSteps: true),
+                EarlyOutcomes = early == 0 ? null : early,
                 TestScore = task.FindTestScore(
                     (task.Evaluator.ChooseMetric(sums) ?? task.Evaluator.Primary).Name
                 ),
@@ -148,6 +158,7 @@ public static class QualityReports
             ),
             Outcomes = sums.Rows,
             UnmatchedLabels = sums[ClassificationEvaluator.Unmatched].Count,
+            ImplausibleLabels = sums[RegressionEvaluator.Implausible].Count,
             Metrics = QualityMeasures.ToMeasures(metrics),
             TaskMetrics = metrics,
         };

@@ -58,8 +58,21 @@ public static class QualityText
     /// <summary>Says how many of a version's predictions have outcomes; null if that is unknown.</summary>
     public static string? DescribeOutcomes(WatchedQuality quality) =>
         quality.OutcomeFraction is { } fraction
-            ? DescribeOutcomes(fraction, quality.OnlyClass)
+            ? DescribeOutcomes(fraction, quality.OnlyClass) + DescribeLeftOut(quality)
             : null;
+
+    /// <summary>Says which outcomes a version's metrics leave out, after a space; empty if none.</summary>
+    public static string DescribeLeftOut(WatchedQuality quality) =>
+        (
+            quality.EarlyOutcomes is { } early
+                ? $" The metrics leave out {Plurals.Count(early, "early outcome")} until the later ones of their period have arrived."
+                : ""
+        )
+        + (
+            quality.Total.ImplausibleLabels is > 0 and var implausible
+                ? $" The metrics leave out {Plurals.Count(implausible, "implausible label")}."
+                : ""
+        );
 
     /// <summary>Returns a caveat if the latest outcomes among windows of predictions have only one class; otherwise null.</summary>
     public static string? FindCaveat(IEnumerable<QualityWindow> windows) =>

@@ -13,4 +13,20 @@ public sealed record QualityWindow(
     long Begin,
     int Seconds,
     MetricSums Tally
-);
+)
+{
+    /// <inheritdoc cref="OutcomeBlock.IsYoung"/>
+    internal bool IsYoung(DateTimeOffset? matureBefore) =>
+        new OutcomeBlock(
+            default,
+            DateTimeOffset.FromUnixTimeSeconds(Begin + Seconds),
+            Tally
+        ).IsYoung(matureBefore);
+
+    /// <summary>Returns a window of predictions as it was before their outcomes.</summary>
+    internal QualityWindow WithoutOutcomes() =>
+        this with
+        {
+            Tally = OutcomeSums.OfPredictions(OutcomeSums.CountPredictions(Tally)),
+        };
+}

@@ -5,8 +5,8 @@ using static System.FormattableString;
 namespace OrleansMl.Core.Monitoring.Quality;
 
 /// <summary>
-/// A request is one query, but a table can hold many, so its grades must name theirs. A table's prediction IDs are marked, because a grade can
-/// arrive before its prediction is stored.
+/// A request is one query, but a table can hold many, so its grades must name theirs. A table's prediction IDs are marked, so that a grade is
+/// checked without reading its prediction.
 /// </summary>
 public static class TableQueries
 {
@@ -31,31 +31,17 @@ public static class TableQueries
             )
             : null;
 
-    /// <summary>Returns a warning if more queries span batches than those that a sorted table has at the batches' ends; otherwise null.</summary>
-    internal static string? FindScattered(
-        IEnumerable<GroundTruthOutcome> outcomes,
-        Func<PredictionId, bool> isSigned
-    )
-    {
-        var tables = outcomes
-            .Where(outcome => outcome.Query is not null && IsOfTable(outcome, isSigned))
-            .GroupBy(outcome => (outcome.Version, outcome.At));
-        foreach (var table in tables)
-        {
-            var divided = table
-                .GroupBy(outcome => outcome.Query)
-                .Count(query => CountBatches(query) > 1);
-            if (divided >= CountBatches(table))
-                return Invariant(
-                    $"{divided:N0} queries span several prediction IDs, and each part counts as a query of its own, which distorts NDCG. Sort the table by its query before you score it."
-                );
-        }
+    /// <summary>Checks whether an ID is of a table's batch. An unsigned ID of a single request can look like that by chance.</summary>
+    public static bool MayBeOfTable(PredictionId id) =>
+        (id.Number & ~UniqueBits) == Marker || CanarySteps.IsOfTable(id);
 
-        return null;
-    }
-
-    private static int CountBatches(IEnumerable<GroundTruthOutcome> outcomes) =>
-        outcomes.DistinctBy(outcome => outcome.Id).Count();
+    /// <summary>Names a table's query, whose rows can lie in several batches; null for any other row. All batches have the table's time.</summary>
+    public static string? FindUnit(LoggedPrediction prediction, string? query) =>
+        query is not null
+        && PredictionId.TryParse(prediction.Id, null, out var id)
+        && MayBeOfTable(id)
+            ? Invariant($"{id.Version}/{id.Experiment}/{id.Milliseconds}/{query}")
+            : null;
 
     // In an unsigned ID, the byte with the flag may be random.
     private static bool IsOfTable(GroundTruthOutcome outcome, Func<PredictionId, bool> isSigned) =>

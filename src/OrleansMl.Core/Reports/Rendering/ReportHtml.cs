@@ -26,17 +26,30 @@ public static class ReportHtml
     public static string Render(ModelReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
-        var title = ReportFormat.Title(report);
-        return new Markup()
+        return RenderPage(ReportFormat.Title(report), RenderBody(report, address: ""));
+    }
+
+    /// <summary>Returns a self-contained HTML document around a fragment that this class has rendered.</summary>
+    internal static string RenderPage(string title, string body) =>
+        new Markup()
             .Add($"<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">")
             .Add($"<meta http-equiv=\"Content-Security-Policy\" content=\"{Policy}\">")
             .Add($"<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">")
             .Add($"<title>{title}</title><link rel=\"icon\" href=\"data:,\">\n<style>\n")
             .AddTrusted(Theme + PageStyleSheet + StyleSheet)
             .Add($"</style></head>\n<body><main><h1>{title}</h1>\n")
-            .AddTrusted(RenderBody(report, address: ""))
+            .AddTrusted(body)
             .Add($"</main></body></html>\n")
             .ToString();
+
+    /// <summary>Returns one section below some paragraphs, as a fragment.</summary>
+    internal static string RenderSection(IEnumerable<string> paragraphs, ReportSection section)
+    {
+        var html = new Markup().Add($"<div class=\"report\"><header>");
+        foreach (var paragraph in paragraphs)
+            html.Add($"<p>{paragraph}</p>");
+        AddSection(html.Add($"</header>\n"), section);
+        return html.Add($"</div>\n").ToString();
     }
 
     /// <summary>Returns the report without its title, as a fragment for a page that includes <see cref="StyleSheet"/>.</summary>

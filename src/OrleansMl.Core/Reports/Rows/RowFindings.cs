@@ -5,8 +5,6 @@ namespace OrleansMl.Core.Reports.Rows;
 /// <summary>Reports what limits the validity of a report's rows, whatever the model's task.</summary>
 internal static class RowFindings
 {
-    private const int FewRows = 30;
-
     public static void AddSelection(SectionWriter general, RowSelection selection, int rows)
     {
         if (selection.IsHeldOut == false)
@@ -17,7 +15,7 @@ internal static class RowFindings
                 $"{rows:N0} rows of the split '{selection.Split}'",
                 "Run the report on a test split, or on a dataset that the model has not seen (--data)."
             );
-        if (rows < FewRows)
+        if (rows < RowSelection.FewRows)
             general.AddFinding(
                 FindingSeverity.Warning,
                 "few_rows",

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Evaluators;
@@ -42,7 +43,7 @@ public sealed class ForecastContext
     /// <summary>Computes a request's last input, and remembers its context for as long as the tensor lives.</summary>
     /// <param name="sent">The observations from which the table was built; null if it is the dataset's.</param>
     /// <param name="inputs">The other inputs, to note implausible known values in each row.</param>
-    /// <exception cref="Contracts.InvalidInputException">A row cannot be forecast.</exception>
+    /// <exception cref="InvalidInputException">A row cannot be forecast.</exception>
     public static InferenceTensor CreateInput(
         ForecastPlan plan,
         SeriesTable table,
@@ -61,7 +62,7 @@ public sealed class ForecastContext
         var closed = new ClosedSteps(table);
         var byRow = Array.ConvertAll(located, row =>
             closed.Contains(row.Key, row.Index)
-                ? $"{ClosedSteps.Note} {notes[row.Key]}".Trim()
+                ? $"{NoteClosed(row)} {notes[row.Key]}".Trim()
                 : notes[row.Key]
         );
         var unusual = RequestedValues.FindNotes(
@@ -84,6 +85,13 @@ public sealed class ForecastContext
             }
         );
         return history;
+
+        string NoteClosed(ForecastRow row) =>
+            plan.AssumesGaps
+                ? throw new InvalidInputException(
+                    $"{SeriesTable.Describe(row.Key)} usually has no row at this time of the week, as if closed: {table.Grid.Format(table.Grid.TimeOf(row.Index))}. Leave out such steps. {MissingSteps.DescribeChoice(plan)}"
+                )
+                : ClosedSteps.Note;
     }
 
     /// <summary>Returns a request's context; null unless the cluster computed a history for it.</summary>

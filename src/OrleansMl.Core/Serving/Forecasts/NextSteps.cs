@@ -80,7 +80,9 @@ public sealed class NextSteps
             ? _plan.Grid!.ToLocalStep
             : _plan.Grid!.ToLocal;
         _sent = new(Key, [.. times.Select(toLocal)], history);
-        return _sent.ToTable(_plan);
+        var table = _sent.ToTable(_plan);
+        MissingSteps.CheckSent(_plan, table);
+        return table;
     }
 
     /// <summary>Creates the prediction request, with one row per step.</summary>
@@ -96,9 +98,9 @@ public sealed class NextSteps
                 ToTensor(
                     "known",
                     input,
-                    _request
-                        .Known!.Take(steps.Count)
-                        .Select(row => row.GetValueOrDefault(ColumnOf(input)))
+                    steps.Select(step =>
+                        _request.Known![step.Row].GetValueOrDefault(ColumnOf(input))
+                    )
                 )
             ),
         ];
@@ -162,8 +164,8 @@ public sealed class NextSteps
         };
     }
 
-    /// <summary>Returns the steps to forecast with their times in UTC, and extends the caveat by those that are left out.</summary>
-    private List<(long Index, long Instant)> ListSteps(SeriesTable table)
+    /// <summary>Returns the steps to forecast with their times in UTC and their rows of known values, and extends the caveat by those that are left out.</summary>
+    private List<(long Index, long Instant, int Row)> ListSteps(SeriesTable table)
     {
         var grid = _plan.Grid!;
         var last = new HistoryFeatures(_plan, table).LastOf(Key);
@@ -175,6 +177,7 @@ public sealed class NextSteps
             )
             .OrderBy(step => step.Instant)
             .Take(_steps)
+            .Select((step, row) => (step.Index, step.Instant, Row: row))
             .ToList();
         if (steps.Count == 0)
             throw new InvalidInputException(
@@ -189,8 +192,6 @@ public sealed class NextSteps
         if (closed.Count == 0 || closed.Count == steps.Count)
             return steps;
 
-        // The rows of 'known' belong to consecutive steps.
-        var skips = _request.Known is null;
         var named = string.Join(
             ", ",
             closed.Take(MaxNamedSteps).Select(step => grid.Format(grid.TimeOf(step.Index)))
@@ -198,8 +199,8 @@ public sealed class NextSteps
         var others =
             closed.Count > MaxNamedSteps ? $" and {closed.Count - MaxNamedSteps:N0} more" : "";
         _caveat +=
-            $" The series usually has no row at some times of the week, as if closed. {(skips ? "Skipped" : "Disregard")}: {named}{others}.";
-        return skips ? [.. steps.Except(closed)] : steps;
+            $" The series usually has no row at some times of the week, as if closed. Skipped: {named}{others}.";
+        return [.. steps.Except(closed)];
 
         IEnumerable<long> InstantsOf(long time) =>
             grid.Clock switch

@@ -51,7 +51,9 @@ internal static class AutomaticSettings
     )
     {
         if (config.ModelType is ModelType.Trees && start is null)
-            return RareClassDefaults.Apply(config, dataset);
+            return TreeDefaults.AppliesTo(config)
+                ? (TreeDefaults.Apply(config, dataset), [])
+                : RareClassDefaults.Apply(config, dataset);
         if (config.ModelType is not ModelType.Network)
             return
                 config is { ModelType: ModelType.Trees, Rows: TrainingRowScope.New }

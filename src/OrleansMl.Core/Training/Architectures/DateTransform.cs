@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Configuration.Times;
+
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>
@@ -23,8 +25,13 @@ public sealed record DateTransform(long Shift, double Scale, bool HasTimes, bool
 
     public const int Hours = 24;
 
+    /// <summary>The only cycles that are read; null for all, and the timestamp. The features of the rest stay 0.</summary>
+    public IReadOnlyList<DateCycle>? Cycles { get; init; }
+
     /// <summary>The number of features per timestamp.</summary>
     public int Width => 1 + Months + Weekdays + (HasTimes ? Hours : 0);
+
+    public bool Reads(DateCycle cycle) => Cycles?.Contains(cycle) is not false;
 
     /// <summary>Writes a timestamp's features.</summary>
     public void Write(long moment, Span<float> features)
@@ -33,11 +40,14 @@ public sealed record DateTransform(long Shift, double Scale, bool HasTimes, bool
         if (moment == long.MinValue)
             return;
         var time = DateTime.UnixEpoch.AddTicks(moment * TimeSpan.TicksPerMicrosecond);
-        features[0] = (float)((moment - Shift) / Scale);
+        if (Cycles is null)
+            features[0] = (float)((moment - Shift) / Scale);
         // Months count from March, as in the exported graph, so that the leap day ends the year.
-        features[1 + ((time.Month + 9) % Months)] = 1;
-        features[1 + Months + (((int)time.DayOfWeek + 6) % Weekdays)] = 1;
-        if (HasTimes)
+        if (Reads(DateCycle.Month))
+            features[1 + ((time.Month + 9) % Months)] = 1;
+        if (Reads(DateCycle.Weekday))
+            features[1 + Months + (((int)time.DayOfWeek + 6) % Weekdays)] = 1;
+        if (HasTimes && Reads(DateCycle.Hour))
             features[1 + Months + Weekdays + time.Hour] = 1;
     }
 }

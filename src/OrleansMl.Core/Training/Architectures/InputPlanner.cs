@@ -186,7 +186,10 @@ internal static class InputPlanner
                 .Append(column.Train.Maximum ?? 0)
                 .Any(moment => moment % DateTransform.Day != 0),
             AllowsMissing: column.MayBeMissing
-        );
+        )
+        {
+            Cycles = (input.Preprocessing as DatePreprocessing)?.Cycles,
+        };
     }
 
     private static TextTransform Text(TextPreprocessing words, PlannedColumn column) =>

@@ -11,15 +11,24 @@ internal static class PlanNotes
 {
     private const int MaxListed = 5;
 
-    public static IReadOnlyList<string> Of(TrainingConfig config, PlannedColumns columns)
+    public static IReadOnlyList<string> Of(
+        TrainingConfig config,
+        PlannedColumns columns,
+        DatasetManifest dataset
+    )
     {
         List<string> notes = [.. RowScales.Notes(config), .. columns.Notes];
+
+        // The user's table has some of the labels that these rows lack.
+        var lack = JoinedRows.KindOfLabels(dataset) is { } kind
+            ? $"no {kind} label"
+            : "a missing value";
         foreach (var output in config.Outputs)
         {
             var missing = columns.Peek(output.Column)?.Missing ?? 0;
             if (missing > 0)
                 notes.Add(
-                    $"{missing:N0} of {columns.Rows:N0} rows have a missing value in '{output.Column}' and were excluded{(output.Type is FeatureType.Tags ? "; use [] for a row with no tags" : "")}."
+                    $"{missing:N0} of {columns.Rows:N0} rows have {lack} in '{output.Column}' and were excluded{(output.Type is FeatureType.Tags ? "; use [] for a row with no tags" : "")}."
                 );
             if (
                 output.Type is FeatureType.Tags

@@ -11,6 +11,7 @@ using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Configuration.Times;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Increments;
 using OrleansMl.Core.Training.Objectives;
@@ -114,7 +115,7 @@ public static class TrainingPlanner
             isDatasetPrivate ? null : config.InputsExcept,
             reading
         );
-        (listed, var inherited) = InheritedTreeSettings.Apply(listed, start);
+        (listed, var inherited) = InheritedTreeSettings.Apply(listed, dataset, start);
         (listed, var texts) = TextDefaults.Decide(listed, dataset, start, reading);
         var (completed, chosen) =
             EncoderDefaults.AppliesTo(listed, start)
@@ -150,6 +151,10 @@ public static class TrainingPlanner
             plan = plan! with
             {
                 CrossValidation = folds,
+                SizingTime =
+                    completed.TreeShapes.Count > 0 && folds is null
+                        ? OrderingTimes.FindForFolds(config, dataset)
+                        : null,
                 Chosen =
                 [
                     .. inputs,
@@ -176,7 +181,9 @@ public static class TrainingPlanner
                     .. PretrainedInputs.Notes(plan.Model).Except(plan.Notes),
                     .. KernelPlanner.Notes(config).Except(plan.Notes),
                     // Ensemble members produce their own column notes.
-                    .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
+                    .. completed.Members.Count > 0
+                        ? plan.Notes
+                        : PlanNotes.Of(completed, columns, dataset),
                     .. start is null ? [] : StartNotes.Of(plan, start),
                     .. start is null ? [] : InheritedTreeSettings.Notes(inherited, start),
                     .. allRowsNew,
@@ -340,6 +347,8 @@ public static class TrainingPlanner
             Encoders = config.Encoders,
             Online = config.Online,
             Refits = config.Refit is true,
+            SecondFit = config.SecondFit,
+            TreeShapes = config.TreeShapes,
             Update = config.IsUpdate ? UpdateDefaults.Plan(config, model) : null,
             HalfLife = config.HalfLife,
             Continuation = start is null

@@ -10,6 +10,7 @@ public static class FirstTraining
     [
         "start_from",
         "rows",
+        "open_rows",
         "replay",
         "consolidation",
         "distillation",

@@ -10,6 +10,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Configuration.Times;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Tasks;
@@ -45,13 +46,20 @@ public sealed record TrainingConfig : IUsesResources
     )]
     public required DatasetReference Dataset { get; init; }
 
-    /// <summary>The timestamp column for point-in-time joins.</summary>
+    /// <summary>The timestamp column for point-in-time joins and for the age of labels.</summary>
     [Key(
-        "The dataset column with each row's timestamp. The point-in-time join uses it to look up features that change over time, and a recommender to order events.",
+        "The dataset column with each row's timestamp. The point-in-time join uses it to look up features that change over time, training to find the rows whose labels are still arriving, cross-validation to order its folds, and a recommender to order events. Unless you list it as an input, the model reads only its cycles, such as the weekday.",
         Unset = "none"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
+
+    /// <summary>When the labels became known; null if the table does not say.</summary>
+    [Key(
+        "When the labels became known, what a missing one means, and whether an extreme one is real.",
+        Unset = "none"
+    )]
+    public OutcomesConfig? Outcomes { get; init; }
 
     /// <summary>The feature store features to join to the rows.</summary>
     [Key("Features to add as extra input columns, using a point-in-time join.", Unset = "none")]
@@ -81,7 +89,9 @@ public sealed record TrainingConfig : IUsesResources
     public bool ChoosesModelType { get; init; }
 
     /// <summary>Gradient boosting settings.</summary>
-    [Key("Hyperparameters of boosted trees, for model_type: trees.")]
+    [Key(
+        "Hyperparameters of boosted trees, for model_type: trees. Without any but monotone_constraints, a first training chooses them by validation; otherwise the defaults below apply."
+    )]
     public TreesConfig Trees { get; init; } = new();
 
     /// <summary>The models of an ensemble.</summary>
@@ -107,6 +117,12 @@ public sealed record TrainingConfig : IUsesResources
     )]
     [Form(typeof(ShorthandMappingRule), typeof(CrossValidationConfig))]
     public CrossValidationConfig? CrossValidation { get; init; }
+
+    /// <summary>Whether the run gets no <see cref="Models.IndependentScores"/>.</summary>
+    [Key(
+        "Accept the scores of a random split although the target depends on a date or an entity. Set it if the model will predict for the periods or entities that it was trained on."
+    )]
+    public bool TrustSplit { get; init; }
 
     /// <summary>Checkpoint frequency and retention.</summary>
     [Key("When checkpoints are saved.")]
@@ -134,10 +150,22 @@ public sealed record TrainingConfig : IUsesResources
     )]
     public TrainingRowScope Rows { get; init; }
 
+    /// <summary>The dataset version whose rows only an update's correction learns; null if there is none.</summary>
+    [Key(
+        "For an update: a dataset version with the newest rows, oldest first, whose labels are still provisional. Only the correction of trees and linear models learns them, and the next update replaces it. Continuous training sets this key.",
+        Unset = "none"
+    )]
+    [Text(
+        "a dataset name with a version: orders-open@3",
+        ResourceName.MaxLength + 12,
+        "^[a-z0-9][a-z0-9._-]{0,99}@[1-9][0-9]{0,8}$"
+    )]
+    public DatasetReference? OpenRows { get; init; }
+
     /// <summary>Whether the served model also learns the rows that scored it; null to decide by the kind of run.</summary>
     [Key(
         "Score one fit on held-out rows, and serve a second fit that has learned them too. With 'rows: new', false continues the earlier training instead, by more trees or gradient steps.",
-        Unset = "true with 'half_life', and with 'rows: new' for trees, linear models, ensembles and networks on tables that set no gradient descent options; otherwise false"
+        Unset = "true for trees that choose their own size, which never learn a given test split; with 'half_life'; and with 'rows: new' for trees, linear models, ensembles and networks on tables that set no gradient descent options; otherwise false"
     )]
     public bool? Refit { get; init; }
 
@@ -223,8 +251,14 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether a pretrained encoder is fine-tuned, in full or with LoRA.</summary>
     public bool TrainsEncoders => Inputs.Any(TrainsEncoder);
 
-    /// <summary>Whether vocabularies come from the dataset's statistics alone, as in the checkpoints of a run with another <see cref="TrainingRunSpec.DefaultsRevision"/>.</summary>
-    public bool KeepsListedVocabularies { get; init; }
+    /// <summary>See <see cref="DefaultsRevisions"/>.</summary>
+    public int DefaultsRevision { get; init; } = DefaultsRevisions.Current;
+
+    /// <summary>
+    /// Whether default trees choose their size, an ordering time contributes only its cycles, folds follow <see cref="Time"/>, and young
+    /// labels are left out. Without these, the run trains what the previous release would.
+    /// </summary>
+    public bool HasCurrentDefaults => DefaultsRevision >= DefaultsRevisions.Current;
 
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
     public bool KeepsNumericIds { get; init; }
@@ -239,11 +273,21 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Counts the values of a column in the training rows. Null where the rows are not at hand.</summary>
     public Func<ValueCounter, IReadOnlyDictionary<string, long>>? CountValues { get; init; }
 
-    /// <summary>Whether the defaults may count values in the rows. No privacy guarantee would cover what they read.</summary>
-    internal bool CountsVocabularies => !KeepsListedVocabularies && Privacy is null;
+    /// <summary>Whether the defaults may count values in the rows. No privacy guarantee would cover that, and early checkpoints would not fit.</summary>
+    internal bool CountsVocabularies =>
+        DefaultsRevision >= DefaultsRevisions.CountedVocabularies && Privacy is null;
 
     /// <summary>For an update: the dataset version that its start version was trained on. Planning sets it.</summary>
     internal int? UpdatesSince { get; init; }
+
+    /// <summary>Whether it was derived for a member of an ensemble.</summary>
+    internal bool IsMember { get; init; }
+
+    /// <summary>See <see cref="TrainingPlan.TreeShapes"/>. Planning sets it.</summary>
+    internal IReadOnlyList<TreesConfig> TreeShapes { get; init; } = [];
+
+    /// <summary>See <see cref="TrainingPlan.SecondFit"/>. Planning sets it.</summary>
+    internal SecondFit SecondFit { get; init; }
 
     /// <summary>Whether planning has found the run to be an update.</summary>
     internal bool IsUpdate => this is { Refit: true, Rows: TrainingRowScope.New };
@@ -272,6 +316,17 @@ public sealed record TrainingConfig : IUsesResources
         Outputs
             .Select(output => TaskRegistry.Find(output.Type))
             .FirstOrDefault(task => task is not null);
+
+    /// <summary>Whether it learns a class or a number from each row of a table whose labels may be inspected.</summary>
+    internal bool LearnsTableLabels =>
+        this is { Online: null, Privacy: null }
+        && Outputs.All(output =>
+            output.Type
+                is FeatureType.Binary
+                    or FeatureType.Category
+                    or FeatureType.Ordinal
+                    or FeatureType.Number
+        );
 
     /// <summary>Whether training is self-supervised.</summary>
     internal bool LearnsRepresentation =>
@@ -325,6 +380,7 @@ public sealed record TrainingConfig : IUsesResources
     {
         if (
             Features.Count == 0
+            && dataset.Name != GetJoinedDatasetName()
             && (
                 dataset.Name != Dataset.Name
                 || (Dataset.Version is { } version && version != dataset.Version)
@@ -341,13 +397,14 @@ public sealed record TrainingConfig : IUsesResources
             Name = Name,
             Model = Model,
             Dataset = dataset,
+            OpenRows = OpenRows is { Version: { } open } ? new(OpenRows.Name, open) : null,
             Accelerator = ChooseAccelerator(),
             MaxAttempts = Compute.MaxAttempts,
             PromotionRules = Promotion?.When ?? [],
             PromotionAlias = Promotion?.Alias ?? "champion",
             KeepCheckpoints = Checkpoints.Keep,
             RequiredLabels = Compute.Labels,
-            DefaultsRevision = DefaultsRevisions.Current,
+            DefaultsRevision = DefaultsRevision,
             KeepsNumericIds = KeepsNumericIds,
             Workers = Workers?.Count ?? 1,
             Topic = Online?.Topic,
@@ -359,6 +416,8 @@ public sealed record TrainingConfig : IUsesResources
     {
         yield return ResourceUse.Store(ResourceKind.Model, Model);
         yield return ResourceUse.Read(ResourceKind.Dataset, Dataset.Name);
+        if (OpenRows is not null)
+            yield return ResourceUse.Read(ResourceKind.Dataset, OpenRows.Name);
         if (StartFrom is { } start)
             yield return ResourceUse.Read(ResourceKind.Model, start.Model) with
             {
@@ -378,7 +437,7 @@ public sealed record TrainingConfig : IUsesResources
             yield return use;
     }
 
-    /// <summary>Returns the name of the dataset that receives the rows joined with <see cref="Features"/>.</summary>
+    /// <summary>Returns the name of the dataset that receives the rows joined with <see cref="Features"/>, or with their learnable labels only.</summary>
     public string GetJoinedDatasetName() => JoinedDatasetOf(Model);
 
     internal static string JoinedDatasetOf(string model)

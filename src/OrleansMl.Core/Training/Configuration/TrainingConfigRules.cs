@@ -27,6 +27,7 @@ internal static class TrainingConfigRules
         CheckTrainer(config, reading);
         CheckStart(config, reading);
         RepresentationRules.Check(config, reading);
+        Times.OutcomesRules.Check(config, reading);
         config.Task?.Check(config, reading);
         Privacy.PrivacyRules.Check(config, reading);
         ModelKindRules.Check(config with { Places = reading.Places }, reading);
@@ -225,6 +226,21 @@ internal static class TrainingConfigRules
                 config.Refit is false
                     ? "weights by age favor the newest rows, which 'refit: false' withholds; remove one of them."
                     : "an update weights its rows by itself; remove this setting, or remove start_from and 'rows: new' to retrain on all rows."
+            );
+        if (config.OpenRows?.Name == config.Dataset.Name)
+            reading.ReportKey(
+                "",
+                "open_rows",
+                "expected another dataset than the one in 'dataset'."
+            );
+        else if (
+            config.OpenRows is not null
+            && (config.Rows is not TrainingRowScope.New || config.Replay == 0)
+        )
+            reading.ReportKey(
+                "",
+                "open_rows",
+                "only the correction of an update learns open rows, together with old rows; set start_from and 'rows: new' without 'replay: 0', or remove this setting."
             );
         if (config.Rows is TrainingRowScope.New)
             return;

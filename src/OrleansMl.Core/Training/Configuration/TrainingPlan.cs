@@ -30,7 +30,7 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     /// <summary>Whether a cross-validation needs every row in memory.</summary>
     public bool FoldsHoldAllRows => CrossValidation is { MaxRows: null };
 
-    /// <summary>The boosting rounds of each output, as cross-validation chose them; null: all outputs use <c>num_iterations</c>.</summary>
+    /// <summary>The boosting rounds of each output, as validation chose them; null: all outputs use <c>num_iterations</c>.</summary>
     public IReadOnlyList<int>? RoundsByOutput { get; init; }
 
     /// <summary>The fine-tuning plan; null to train from scratch.</summary>
@@ -39,8 +39,23 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     /// <summary>Whether one fit is scored on held-out rows, and a second fit, which also learns those rows, is served.</summary>
     public bool Refits { get; init; }
 
+    /// <summary>The splits that default trees learn after a first fit on the training split. Other refits choose their held-out rows themselves.</summary>
+    public SecondFit SecondFit { get; init; }
+
+    /// <summary>The shapes of trees among which training chooses by validation; empty if the model's own settings apply.</summary>
+    public IReadOnlyList<TreesConfig> TreeShapes { get; init; } = [];
+
+    /// <summary>The column that orders the folds of that validation if the dataset has no time column; otherwise null.</summary>
+    public string? SizingTime { get; init; }
+
     /// <summary>The settings of an update; null for any other run.</summary>
     public UpdatePlan? Update { get; init; }
+
+    /// <summary>Whether it is an update with open rows, and has a correction that can learn them: that of trees or of a linear model.</summary>
+    public bool LearnsOpenRows =>
+        Members.Count > 0
+            ? Members.Any(member => member.Plan.LearnsOpenRows)
+            : Update is { HasOpenRows: true } && Model.Heads[0].Task is null && !NeedsTorch();
 
     /// <summary>The number of newer rows that halves a row's weight; null if all rows count equally.</summary>
     public int? HalfLife { get; init; }

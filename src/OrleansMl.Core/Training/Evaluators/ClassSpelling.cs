@@ -5,6 +5,10 @@ namespace OrleansMl.Core.Training.Evaluators;
 /// <summary>Matches a true label to a model's class when the two are spelled differently, such as <c>yes</c> and <c>true</c>.</summary>
 internal static class ClassSpelling
 {
+    // A vocabulary is kept as long as its list, and consecutive predictions nearly always have the same classes.
+    [ThreadStatic]
+    private static string[]? _lastClasses;
+
     /// <summary>Returns the model's spelling of a label, or the label itself if it matches no class of the prediction.</summary>
     public static string Match(PredictedValue prediction, string label)
     {
@@ -28,7 +32,7 @@ internal static class ClassSpelling
         if (probabilities.ContainsKey(label))
             return label;
         var isComplete = probabilities.Count < PredictedValue.MaxClasses;
-        return Find([.. probabilities.Keys], label, isComplete) ?? label;
+        return Find(ClassesOf(probabilities), label, isComplete) ?? label;
     }
 
     /// <summary>Returns the class that a label means, or null if there is none. Letter case is ignored if only one class matches.</summary>
@@ -45,6 +49,16 @@ internal static class ClassSpelling
             .Where(name => name.Equals(label, StringComparison.OrdinalIgnoreCase))
             .ToList();
         return matches is [var only] && (isComplete || IsSameWord(only, label)) ? only : null;
+    }
+
+    private static string[] ClassesOf(IReadOnlyDictionary<string, double> probabilities)
+    {
+        if (
+            _lastClasses?.Length != probabilities.Count
+            || !_lastClasses.All(probabilities.ContainsKey)
+        )
+            _lastClasses = [.. probabilities.Keys.Order(StringComparer.Ordinal)];
+        return _lastClasses;
     }
 
     // Where some classes are unknown, 'a' and 'A' may be two of them.

@@ -51,20 +51,21 @@ public sealed record RunSettings(
         {
             CalibratedNoise = spec.Privacy?.NoiseMultiplier,
             NoisyRows = spec.Privacy?.Rows,
+            DefaultsRevision = spec.DefaultsRevision,
             KeepsNumericIds = spec.KeepsNumericIds,
             Encoders = [.. (spec.Encoders ?? []).Select(encoder => new EncoderFile(encoder, ""))],
         };
 
-        // Planning a run of another revision would show defaults that it did not have.
-        var isCurrent = spec.DefaultsRevision == DefaultsRevisions.Current;
-        var completed = dataset is not null && isCurrent ? Complete(written, dataset) : null;
+        // Planning a run of an unknown revision would show defaults that it did not have.
+        var isKnown = DefaultsRevisions.IsKnown(spec.DefaultsRevision);
+        var completed = dataset is not null && isKnown ? Complete(written, dataset) : null;
         var config = completed ?? written;
         var explicitKeys = Flatten(written)
             .Concat(FeatureSettingsOf(written))
             .Select(pair => pair.Key)
             .ToHashSet();
         var defaults =
-            completed is not null || (isCurrent && config.ModelType is ModelType.Trees)
+            completed is not null || (isKnown && config.ModelType is ModelType.Trees)
                 ? DefaultsOf(config)
                 : [];
         return new RunSettings(
@@ -93,7 +94,10 @@ public sealed record RunSettings(
             out var completed,
             out _
         )
-            ? completed
+            ? completed with
+            {
+                DefaultsRevision = config.DefaultsRevision,
+            }
             : null;
 
     private static MappingNode RootOf(TrainingConfig config)
@@ -147,6 +151,11 @@ public sealed record RunSettings(
             // Omitted tree settings come from the start version, not from the defaults.
             ModelType.Trees when config.StartFrom is not null =>
             [
+                ("trainer.seed", Text(trainer.Seed)),
+            ],
+            ModelType.Trees when TreeDefaults.AppliesTo(config) =>
+            [
+                ("trees", "chosen by validation"),
                 ("trainer.seed", Text(trainer.Seed)),
             ],
             ModelType.Trees =>

@@ -28,6 +28,13 @@ internal static class RefitRules
         if (isRequested && obstacle is not null)
             reading.ReportKey("", config.Refit is null ? "half_life" : "refit", obstacle);
 
+        if (
+            !isRequested
+            && obstacle is null
+            && ChooseSecondFit(config, dataset) is var second and not SecondFit.None
+        )
+            return (config with { Refit = second is SecondFit.AllRows, SecondFit = second }, []);
+
         var isDefault =
             config is { Refit: null, Rows: TrainingRowScope.New } && !TakesSteps(config);
         if (
@@ -108,6 +115,25 @@ internal static class RefitRules
                 "half_life",
                 "this model does not support row weights; use model_type: trees, or a linear model that is solved with the newton optimizer."
             );
+    }
+
+    /// <summary>Without test rows, only the validation rows can judge the served model. An encoder is too large to store twice.</summary>
+    private static SecondFit ChooseSecondFit(TrainingConfig config, DatasetManifest dataset)
+    {
+        if (
+            config is not { Refit: null, Rows: TrainingRowScope.All }
+            || !TreeDefaults.AppliesTo(config)
+            || config.EncoderReferences.Any()
+            || AutomaticSettings.RowsOf(dataset, Train) == 0
+            || AutomaticSettings.RowsOf(dataset, "test") == 0
+        )
+            return SecondFit.None;
+        if (dataset.Splits.Kind is not SplitKind.Given)
+            return SecondFit.AllRows;
+
+        return AutomaticSettings.RowsOf(dataset, "validation") > 0
+            ? SecondFit.Validation
+            : SecondFit.None;
     }
 
     // The planner adds up the missing values of all splits.

@@ -31,7 +31,11 @@ public static class UpdateDefaults
     /// <summary>Plans an update. Settings in the configuration apply to all of its trees.</summary>
     internal static UpdatePlan Plan(TrainingConfig config, ModelPlan model)
     {
-        var plan = new UpdatePlan { Replay = config.Replay };
+        var plan = new UpdatePlan
+        {
+            Replay = config.Replay,
+            HasOpenRows = config.OpenRows is not null,
+        };
         if (config.ModelType is not ModelType.Trees)
             return plan;
 

@@ -8,6 +8,9 @@ public sealed record UpdatePlan
     /// <summary>The most old rows to train on; null to choose them by the number of new rows.</summary>
     public int? Replay { get; init; }
 
+    /// <summary>Whether the configuration names open rows.</summary>
+    public bool HasOpenRows { get; init; }
+
     /// <summary>The settings of the trees that join the stable model; null for other models.</summary>
     public TreesConfig? StableTrees { get; init; }
 

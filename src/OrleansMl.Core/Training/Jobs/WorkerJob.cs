@@ -10,6 +10,7 @@ namespace OrleansMl.Core.Training.Jobs;
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
 [JsonDerivedType(typeof(TrainingJob), "training")]
 [JsonDerivedType(typeof(RowScreeningJob), "screening")]
+[JsonDerivedType(typeof(BacktestJob), "backtest")]
 [JsonDerivedType(typeof(AnalysisJob), "analysis")]
 [JsonDerivedType(typeof(PackageJob), "package")]
 [JsonDerivedType(typeof(BatchScoringJob), "scoring")]

@@ -9,6 +9,7 @@ namespace OrleansMl.Core.Training.Jobs;
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
 [JsonDerivedType(typeof(TrainingOutcome), "training")]
 [JsonDerivedType(typeof(RowScreeningOutcome), "screening")]
+[JsonDerivedType(typeof(BacktestOutcome), "backtest")]
 [JsonDerivedType(typeof(AnalysisOutcome), "analysis")]
 [JsonDerivedType(typeof(PackageOutcome), "package")]
 [JsonDerivedType(typeof(BatchScoringOutcome), "scoring")]

@@ -69,6 +69,8 @@ internal sealed class CheckedData
         RowTime = TrainingConfigParser.TryParse(job.Config, out var config, out _)
             ? Find(config.Time) ?? SplitTime
             : SplitTime;
+        KnownAt = config?.Outcomes?.KnownAt;
+        TrustsSplit = config is { TrustSplit: true };
 
         // Cross-validation trains on the validation rows too.
         var hasTestRows = job.Dataset.Statistics.Any(split =>
@@ -93,6 +95,12 @@ internal sealed class CheckedData
 
     /// <summary>The column by which feature views were joined.</summary>
     public DatasetColumn? RowTime { get; }
+
+    /// <summary>The column that says when each label was known; null if none is named.</summary>
+    public string? KnownAt { get; }
+
+    /// <inheritdoc cref="TrainingConfig.TrustSplit"/>
+    public bool TrustsSplit { get; }
 
     public string HeldOutSplit => _heldOut == Test ? "test" : "validation";
 

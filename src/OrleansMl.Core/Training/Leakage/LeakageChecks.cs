@@ -58,9 +58,11 @@ public static class LeakageChecks
             .. leaks,
             .. ownLabels,
             .. OverlapCheck.Run(data, overlap),
-            .. SplitWarnings.Of(plan, job.Dataset, columns =>
-                data.Read(columns.Select(data.Column))
-            ),
+            .. data.TrustsSplit
+                ? []
+                : SplitWarnings.Of(plan, job.Dataset, data.KnownAt, columns =>
+                    data.Read(columns.Select(data.Column))
+                ),
         ];
         return new LeakageFindings(plan.Model, warnings, isWeak)
         {

@@ -12,6 +12,9 @@ public static class ThresholdTuning
     /// <summary>With fewer rows of a class, the tuned value is mostly noise.</summary>
     private const int FewRows = 10;
 
+    /// <summary>With this many rows of the rarer class, a tuned threshold counts as much as the earlier version's.</summary>
+    private const int EarlierRows = 20;
+
     private const int MaxDecimals = 15;
 
     /// <summary>Returns whether a model has a threshold that is still to be tuned.</summary>
@@ -24,7 +27,13 @@ public static class ThresholdTuning
     /// <summary>Returns the model with its thresholds tuned, and applies them to <paramref name="heldOut"/>.</summary>
     /// <param name="heldOut">Its predictions for validation rows or out-of-fold rows, never test rows.</param>
     /// <param name="source">Names these rows in messages, such as <c>validation rows</c>.</param>
-    public static ModelPlan Tune(ModelPlan model, ModelMetrics heldOut, string source)
+    /// <param name="start">The version that an update starts from, whose thresholds give way as far as the rows show better ones.</param>
+    public static ModelPlan Tune(
+        ModelPlan model,
+        ModelMetrics heldOut,
+        string source,
+        ModelPlan? start = null
+    )
     {
         ArgumentNullException.ThrowIfNull(model);
         ArgumentNullException.ThrowIfNull(heldOut);
@@ -40,7 +49,10 @@ public static class ThresholdTuning
                                 head,
                                 goal,
                                 heldOut.Classes(i).Predictions.RankPositive(),
-                                rows
+                                rows,
+                                start
+                                    ?.Heads.FirstOrDefault(each => each.Name == head.Name)
+                                    ?.Threshold
                             ),
                             ThresholdGoal = null,
                         }
@@ -96,7 +108,8 @@ public static class ThresholdTuning
         HeadPlan head,
         ThresholdConfig goal,
         RankedScores? ranked,
-        string rows
+        string rows,
+        DecisionThreshold? earlier
     )
     {
         var positive = head.PositiveClass ?? 1;
@@ -107,6 +120,72 @@ public static class ThresholdTuning
             PositiveIndex = positive,
             Reason = "the default",
         };
+        if (goal is { Recall: null, Precision: null, Maximize: null })
+            return ForCosts(head, goal, untuned, ranked, rows);
+
+        var tuned = ForMetric(head, goal, untuned, ranked, rows);
+        return earlier?.PositiveIndex == positive ? Blend(earlier, tuned, ranked, rows) : tuned;
+    }
+
+    private static DecisionThreshold ForCosts(
+        HeadPlan head,
+        ThresholdConfig goal,
+        DecisionThreshold untuned,
+        RankedScores? ranked,
+        string rows
+    )
+    {
+        var falseAlarm = goal.FalsePositiveCost ?? 1;
+        var miss = goal.FalseNegativeCost ?? 1;
+        var positive = untuned.PositiveIndex;
+        var weightOdds = head.ClassWeights is [> 0, > 0] weights
+            ? weights[positive] / weights[1 - positive]
+            : 1;
+        var value = Round(CostThreshold.Find(falseAlarm / miss, weightOdds, ranked));
+        var isUninformative =
+            ranked is { Positives: >= FewRows, Negatives: >= FewRows }
+            && (ranked.Levels[0].Score <= value || ranked.Levels[^1].Score > value);
+        return untuned with
+        {
+            Value = value,
+            Reason =
+                $"tuned for the lowest cost at {falseAlarm} per false positive and {miss} per false negative on {rows}",
+            Warning = isUninformative ? DescribeSameClass(head, rows) : null,
+        };
+    }
+
+    /// <summary>Moves an earlier threshold toward the tuned one, in log-odds. Its weight falls with the square of the rarer class's rows.</summary>
+    private static DecisionThreshold Blend(
+        DecisionThreshold earlier,
+        DecisionThreshold tuned,
+        RankedScores? ranked,
+        string rows
+    )
+    {
+        var support = ranked is null ? 0 : Math.Min(ranked.Positives, ranked.Negatives);
+        var kept = 1 / (1 + Math.Pow((double)support / EarlierRows, 2));
+        var logit =
+            (kept * CostThreshold.Logit(earlier.Value))
+            + ((1 - kept) * CostThreshold.Logit(tuned.Value));
+        return tuned with
+        {
+            Value = support == 0 ? earlier.Value : Round(CostThreshold.Sigmoid(logit)),
+            Reason =
+                support == 0
+                    ? $"kept from the version in start_from, because the {rows} lack a class"
+                    : $"{100 * (1 - kept):0}% of the way from the threshold of start_from to the one {tuned.Reason}",
+            Warning = support < EarlierRows ? null : tuned.Warning,
+        };
+    }
+
+    private static DecisionThreshold ForMetric(
+        HeadPlan head,
+        ThresholdConfig goal,
+        DecisionThreshold untuned,
+        RankedScores? ranked,
+        string rows
+    )
+    {
         if (ranked is null)
             return untuned with
             {
@@ -134,11 +213,7 @@ public static class ThresholdTuning
                     $"No threshold of '{head.Name}' reaches {missed} on the {rows}; the closest threshold is used ({reached}). Lower the goal or improve the model.",
             };
         if (level.Rows == 0 || next == 0 && level.FalsePositives == ranked.Negatives)
-            return tuned with
-            {
-                Warning =
-                    $"The tuned threshold of '{head.Name}' predicts the same class for all {rows}, so the predicted class is uninformative. Check the goal or the misclassification costs that you set under 'threshold'.",
-            };
+            return tuned with { Warning = DescribeSameClass(head, rows) };
 
         var support = Math.Min(ranked.Positives, ranked.Negatives);
         if (goal.Precision is not null)
@@ -152,6 +227,17 @@ public static class ThresholdTuning
             };
     }
 
+    private static string DescribeSameClass(HeadPlan head, string rows) =>
+        $"The tuned threshold of '{head.Name}' predicts the same class for all {rows}, so the predicted class is uninformative. Check the goal or the misclassification costs that you set under 'threshold'.";
+
+    /// <summary>Keeps three significant digits of a probability's distance from 0 or 1.</summary>
+    private static float Round(double probability) =>
+        (float)
+            Math.Round(
+                probability,
+                2 - (int)Math.Floor(Math.Log10(Math.Min(probability, 1 - probability)))
+            );
+
     /// <summary>Returns the index of the best level, the aim in words, and the target if no level reaches it. Ties go to the higher threshold.</summary>
     private static (int Index, string Aim, string? Missed) Choose(
         ThresholdConfig goal,
@@ -163,18 +249,9 @@ public static class ThresholdTuning
             return Constrained($"recall ≥ {recall}", recall, Recall, Precision);
         if (goal.Precision is { } precision)
             return Constrained($"precision ≥ {precision}", precision, Precision, Recall);
-        if (goal.Maximize is not null)
-            return (
-                Best(level => 2.0 * level.TruePositives / ((double)level.Rows + positives)),
-                "the best F1",
-                null
-            );
-
-        var falseAlarm = goal.FalsePositiveCost ?? 1;
-        var miss = goal.FalseNegativeCost ?? 1;
         return (
-            Best(level => (miss * level.TruePositives) - (falseAlarm * level.FalsePositives)),
-            $"the lowest cost at {falseAlarm} per false positive and {miss} per false negative",
+            Best(level => 2.0 * level.TruePositives / ((double)level.Rows + positives)),
+            "the best F1",
             null
         );
 

@@ -20,17 +20,17 @@ public sealed class DecisionTree : ISplitTree
     private readonly uint[] _categoryBits;
     private readonly int[]?[] _categories;
 
-    private DecisionTree(Dictionary<string, string> keys)
+    private DecisionTree(ReadOnlySpan<char> lines)
     {
-        Features = Read(keys, "split_feature", int.Parse);
-        Thresholds = Read(keys, "threshold", Number);
-        Left = Read(keys, "left_child", int.Parse);
-        Right = Read(keys, "right_child", int.Parse);
-        Leaves = Read(keys, "leaf_value", Number);
-        _leafRows = Read(keys, "leaf_count", Number);
-        _kinds = Read(keys, "decision_type", int.Parse);
-        _categoryStarts = Read(keys, "cat_boundaries", int.Parse);
-        _categoryBits = Read(keys, "cat_threshold", uint.Parse);
+        Features = Read<int>(lines, "\n" + FeaturesKey);
+        Thresholds = Read<double>(lines, "\nthreshold=");
+        Left = Read<int>(lines, "\nleft_child=");
+        Right = Read<int>(lines, "\nright_child=");
+        Leaves = Read<double>(lines, "\nleaf_value=");
+        _leafRows = Read<double>(lines, "\nleaf_count=");
+        _kinds = Read<int>(lines, "\ndecision_type=");
+        _categoryStarts = Read<int>(lines, "\ncat_boundaries=");
+        _categoryBits = Read<uint>(lines, "\ncat_threshold=");
         _categories = new int[Features.Length][];
     }
 
@@ -105,18 +105,16 @@ public sealed class DecisionTree : ISplitTree
         GoesLeft(decision, row[Features[decision]]) ? Left[decision] : Right[decision];
 
     /// <summary>Parses all trees in a model's text, in order.</summary>
-    public static IReadOnlyList<DecisionTree> ReadAll(string text) =>
-        [
-            .. text.Split("\nTree=")
-                .Skip(1)
-                .Select(tree => new DecisionTree(
-                    tree.Split('\n')
-                        .Skip(1)
-                        .TakeWhile(line => line.Contains('='))
-                        .Select(line => line.Split('=', 2))
-                        .ToDictionary(pair => pair[0], pair => pair[1])
-                )),
-        ];
+    public static IReadOnlyList<DecisionTree> ReadAll(string text)
+    {
+        List<DecisionTree> trees = [];
+        foreach (var range in text.AsSpan().Split("\nTree="))
+        {
+            if (range.Start.Value > 0)
+                trees.Add(new(Before(text.AsSpan(range), "\n\n")));
+        }
+        return trees;
+    }
 
     /// <inheritdoc/>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -149,20 +147,27 @@ public sealed class DecisionTree : ISplitTree
             ? Leaves.Zip(_leafRows, (leaf, count) => valueOf(leaf) * count).Sum() / rows
             : Leaves.Average(valueOf);
 
-    private static T[] Read<T>(
-        Dictionary<string, string> keys,
-        string key,
-        Func<string, IFormatProvider, T> parse
-    ) =>
-        keys.TryGetValue(key, out var values) && values.Length > 0
-            ? [.. values.Split(' ').Select(value => parse(value, CultureInfo.InvariantCulture))]
-            : [];
+    // An update parses its model several times, so this creates no strings.
+    private static T[] Read<T>(ReadOnlySpan<char> lines, string key)
+        where T : INumber<T>
+    {
+        var start = lines.IndexOf(key);
+        var line = start < 0 ? [] : Before(lines[(start + key.Length)..], "\n");
+        if (line.IsEmpty)
+            return [];
 
-    private static double Number(string text, IFormatProvider format) =>
-        text switch
-        {
-            "inf" => double.PositiveInfinity,
-            "-inf" => double.NegativeInfinity,
-            _ => double.Parse(text, format),
-        };
+        var values = new T[line.Count(' ') + 1];
+        var next = 0;
+        foreach (var range in line.Split(' '))
+            values[next++] = line[range] switch
+            {
+                "inf" => T.CreateChecked(double.PositiveInfinity),
+                "-inf" => T.CreateChecked(double.NegativeInfinity),
+                var number => T.Parse(number, CultureInfo.InvariantCulture),
+            };
+        return values;
+    }
+
+    private static ReadOnlySpan<char> Before(ReadOnlySpan<char> text, string end) =>
+        text.IndexOf(end) is >= 0 and var length ? text[..length] : text;
 }

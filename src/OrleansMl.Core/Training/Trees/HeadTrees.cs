@@ -36,7 +36,10 @@ public sealed class HeadTrees(double[] begin, string text)
         new(
             [.. Begin.Select((score, i) => (factor * score) + (shifts?[i] ?? 0))],
             factor == 1 ? Text : TreeText.Scale(Text, factor, _ => true)
-        );
+        )
+        {
+            _trees = factor == 1 ? _trees : null,
+        };
 
     /// <summary>Returns trees whose scores vary less around the same mean.</summary>
     /// <param name="factor">The factor of the leaves that stay.</param>
@@ -69,7 +72,10 @@ public sealed class HeadTrees(double[] begin, string text)
         return new(
             [.. Begin.Zip(later.Begin, (one, other) => one + other)],
             TreeText.Join(Text, later.Text)
-        );
+        )
+        {
+            _trees = _trees is null ? null : [.. _trees, .. later.Trees],
+        };
     }
 
     /// <summary>Returns the same trees for rows whose features are in other positions.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 
 namespace OrleansMl.Core.Training.Trees;
 
@@ -137,22 +136,30 @@ internal static class TreeText
     /// <summary>Splits a model into its header lines and its trees, without their numbers.</summary>
     private static (List<string> Header, List<string> Trees) Parse(string text)
     {
-        var parts = text.Split(TreesEnd)[0].Split(TreeStart);
+        var model = text.AsSpan();
+        model = model.IndexOf(TreesEnd) is >= 0 and var end ? model[..end] : model;
+        var parts = model.Split(TreeStart);
+        parts.MoveNext();
+
         // tree_sizes holds each tree's length in bytes, which any edit invalidates. Without it LightGBM reads the trees in sequence.
-        var header = parts[0]
+        var header = model[parts.Current]
+            .ToString()
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(line => !line.StartsWith("tree_sizes=", StringComparison.Ordinal));
-        return (
-            [.. header],
-            [.. parts.Skip(1).Select(tree => tree.Split('\n', 2)[1].TrimEnd('\n'))]
-        );
+        List<string> trees = [];
+        while (parts.MoveNext())
+        {
+            var tree = model[parts.Current];
+            trees.Add(tree[(tree.IndexOf('\n') + 1)..].TrimEnd('\n').ToString());
+        }
+        return ([.. header], trees);
     }
 
     private static string Format(List<string> header, IEnumerable<string> trees)
     {
-        var text = new StringBuilder().AppendJoin('\n', header).Append('\n');
+        List<string> parts = [string.Join('\n', header), "\n"];
         foreach (var (index, tree) in trees.Index())
-            text.Append(TreeStart).Append(index).Append('\n').Append(tree).Append("\n\n");
-        return text.Append('\n').Append(TreesEnd).Append('\n').ToString();
+            parts.AddRange(FormattableString.Invariant($"{TreeStart}{index}\n"), tree, "\n\n");
+        return string.Concat([.. parts, $"\n{TreesEnd}\n"]);
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -39,6 +40,21 @@ public sealed partial class RowDependenceCheck
         "user",
     ];
 
+    /// <summary>Dates written as digits and Unix times are larger, whereas durations and days of the week are smaller.</summary>
+    private const double EarliestDigits = 1900_01_01;
+
+    private static readonly HashSet<string> TimeWords =
+    [
+        "date",
+        "datetime",
+        "day",
+        "time",
+        "timestamp",
+        "ts",
+        "at",
+        "epoch",
+    ];
+
     private readonly DatasetManifest _dataset;
     private readonly List<HeadPlan> _heads;
     private readonly List<string> _dates;
@@ -48,10 +64,12 @@ public sealed partial class RowDependenceCheck
 
     /// <summary>Prepares the check.</summary>
     /// <param name="model">The model, for its targets.</param>
+    /// <param name="knownAt">The column that says when each label was known, or null.</param>
     /// <param name="read">Reads the named columns of all rows.</param>
     public RowDependenceCheck(
         ModelPlan model,
         DatasetManifest dataset,
+        string? knownAt,
         Func<IReadOnlyList<string>, IEnumerable<DatasetBatch>> read
     )
     {
@@ -65,14 +83,17 @@ public sealed partial class RowDependenceCheck
                 .DistinctBy(head => head.Column)
                 .Take(MaxColumns),
         ];
+
+        // A label's delay may depend on its value, so the time of its arrival must never order the rows.
         var columns = dataset
             .Schema.Where(column =>
-                column.Feature is null && model.Heads.All(head => head.Column != column.Name)
+                column.Feature is null
+                && column.Name != knownAt
+                && column.Name != OutcomeSource.KnownAtColumn
+                && model.Heads.All(head => head.Column != column.Name)
             )
             .ToList();
-        _dates = Names(
-            columns.Where(column => column.Kind is ColumnKind.Date && IsMostlyPresent(column))
-        );
+        _dates = Names(columns.Where(column => IsTime(column) && IsMostlyPresent(column)));
         _entities = Names(columns.Where(IsEntity));
         _series =
         [
@@ -156,6 +177,15 @@ public sealed partial class RowDependenceCheck
             .DefaultIfEmpty()
             .Max();
     }
+
+    /// <summary>Large amounts look like Unix times, so a column of numbers must also be named like a time.</summary>
+    private bool IsTime(DatasetColumn column) =>
+        column.Kind is ColumnKind.Date
+        || (
+            column.Kind is ColumnKind.Integer or ColumnKind.Number
+            && ColumnChooser.Words(column.Name).Any(TimeWords.Contains)
+            && StatisticsOf(column).Min(statistics => statistics.Minimum) is >= EarliestDigits
+        );
 
     /// <summary>A date that many rows lack, such as a cancellation date, cannot order the table.</summary>
     private bool IsMostlyPresent(DatasetColumn column) =>

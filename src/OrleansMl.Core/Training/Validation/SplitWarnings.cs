@@ -10,10 +10,12 @@ internal static class SplitWarnings
 {
     /// <summary>Warns about time if the target is autocorrelated, else about a repeated entity, and always about a group that only the folds respect. Blocks while it reads.</summary>
     /// <param name="plan">The run's plan.</param>
+    /// <param name="knownAt">The column that says when each label was known, or null.</param>
     /// <param name="read">Reads the named columns of all rows.</param>
     public static IReadOnlyList<TrainingWarning> Of(
         TrainingPlan plan,
         DatasetManifest dataset,
+        string? knownAt,
         Func<IReadOnlyList<string>, IEnumerable<DatasetBatch>> read
     )
     {
@@ -26,7 +28,7 @@ internal static class SplitWarnings
                 split.Split == "test" || (split.Split == "validation" && folds is null)
             );
         var timeFix = Fix("time", hasRandomHoldout && splits.Time is null, folds is { Time: null });
-        var check = new RowDependenceCheck(plan.Model, dataset, read);
+        var check = new RowDependenceCheck(plan.Model, dataset, knownAt, read);
         // Validation by time is the right one for entities that the model already knows.
         if (timeFix is null)
             return hasRandomHoldout ? OfOverlappingPeriods(dataset, check) : [];
@@ -59,7 +61,7 @@ internal static class SplitWarnings
                 TrainingWarningCodes.GroupLeakage,
                 group,
                 $"Rows with the same '{group.Column}' have similar '{group.Target}' values (correlation {group.Correlation:0.00}). These related rows occur on both sides of the split. As a result, the scores are probably too optimistic for unseen values of '{group.Column}'.",
-                $"{groupFix(group.Column)} Keep the split if the model will mostly predict for known values."
+                $"{groupFix(group.Column)} If the model will mostly predict for known values, set 'trust_split: true' instead."
             ),
         ];
     }

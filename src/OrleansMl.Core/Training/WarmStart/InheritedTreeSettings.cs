@@ -1,6 +1,8 @@
 using System.Text.Json;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Increments;
 
 namespace OrleansMl.Core.Training.WarmStart;
@@ -11,17 +13,24 @@ internal static class InheritedTreeSettings
     /// <summary>Returns the completed configuration, and the inherited keys that differ from their defaults.</summary>
     public static (TrainingConfig Config, IReadOnlyList<ChosenKey> Inherited) Apply(
         TrainingConfig config,
+        DatasetManifest dataset,
         ModelStart? start
     )
     {
         if (start is not { Members.Count: 0, Plan.Trees: { } earlier })
             return (config, []);
 
+        // Settings of this run end the automatic choice, so that the next run inherits them.
+        var laterLeaves = TreeDefaults.HasSettings(config) ? null : earlier.LaterLeaves;
+        if (earlier.LaterLeaves is not null)
+            earlier = TreeDefaults.ForLaterTrees(earlier, dataset);
+
         List<ChosenKey> inherited = [];
         var own = config.Trees;
         var constraints = ConstraintsOf(config, start);
         var trees = own with
         {
+            LaterLeaves = laterLeaves,
             // A large number relies on early stopping, which is not inherited because it needs validation rows.
             NumIterations = Inherit(
                 "num_iterations",
@@ -41,6 +50,16 @@ internal static class InheritedTreeSettings
                 "feature_fraction",
                 own.FeatureFraction,
                 earlier.FeatureFraction
+            ),
+            FeatureFractionBynode = Inherit(
+                "feature_fraction_bynode",
+                own.FeatureFractionBynode,
+                earlier.FeatureFractionBynode
+            ),
+            MaxCatToOnehot = Inherit(
+                "max_cat_to_onehot",
+                own.MaxCatToOnehot,
+                earlier.MaxCatToOnehot
             ),
             BaggingFraction = Inherit(
                 "bagging_fraction",
@@ -67,7 +86,7 @@ internal static class InheritedTreeSettings
                     ? own.MonotoneConstraints
                     : Inherit("monotone_constraints", own.MonotoneConstraints, constraints),
         };
-        return (config with { Trees = trees }, inherited);
+        return (config with { Trees = trees }, laterLeaves is null ? inherited : []);
 
         T Inherit<T>(string key, T configured, T value)
         {

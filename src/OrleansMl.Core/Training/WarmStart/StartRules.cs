@@ -43,7 +43,7 @@ internal static class StartRules
         }
         if (config.IsUpdate && config.Members.Count > 0)
         {
-            CheckNewRows(dataset, start, reading);
+            CheckNewRows(config, dataset, start, reading);
             return;
         }
 
@@ -90,10 +90,15 @@ internal static class StartRules
         if (config.CrossValidation is not null)
             CheckFolds(dataset, start, reading);
         if (config.Rows is TrainingRowScope.New)
-            CheckNewRows(dataset, start, reading);
+            CheckNewRows(config, dataset, start, reading);
     }
 
-    private static void CheckNewRows(DatasetManifest dataset, ModelStart start, PlanReading reading)
+    private static void CheckNewRows(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart start,
+        PlanReading reading
+    )
     {
         if (!start.Knows(dataset))
             reading.ReportKey(
@@ -103,7 +108,7 @@ internal static class StartRules
                     ? $"{start.Version} was trained on {other}, so there is no way to tell which rows of {dataset.Id} are new; remove 'rows: new' to train on all rows."
                     : $"the training dataset of {start.Version} is unknown, so the new rows cannot be identified; remove 'rows: new' to train on all rows."
             );
-        else if (start.NewRowsOf(dataset) == 0)
+        else if (start.NewRowsOf(dataset) == 0 && config.OpenRows is null)
             reading.ReportKey(
                 "",
                 "rows",

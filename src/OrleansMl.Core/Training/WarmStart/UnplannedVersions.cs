@@ -26,6 +26,15 @@ internal static class UnplannedVersions
         // Without these keys, a linear model would be solved, and get other encoders than its weights have.
         foreach (var key in FixedKeys)
             places.TryAdd(key, (1, 1));
-        return TrainingPlanner.Plan(config with { Places = places }, dataset).Model;
+        var model = TrainingPlanner.Plan(config with { Places = places }, dataset).Model;
+        return model with { Inputs = [.. model.Inputs.Select(WithWholeDate)] };
+
+        static InputPlan WithWholeDate(InputPlan input) =>
+            input.Transform is DateTransform date
+                ? input with
+                {
+                    Transform = date with { Cycles = null },
+                }
+                : input;
     }
 }

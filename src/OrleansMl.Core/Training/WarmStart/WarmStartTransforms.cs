@@ -25,6 +25,7 @@ internal static class WarmStartTransforms
                 Shift = b.Shift,
                 Scale = b.Scale,
                 HasTimes = a.HasTimes || b.HasTimes,
+                Cycles = b.Cycles,
                 AllowsMissing = a.AllowsMissing || b.AllowsMissing,
             },
             (BinaryTransform a, BinaryTransform b) => a with

@@ -43,6 +43,8 @@ internal sealed class ImagePathSource(
     public bool ProvidesTestSplit =>
         table.ProvidesTestSplit || Splits.ContainsValue(DatasetSplits.Test);
 
+    public IReadOnlyCollection<string> SkippedColumns => table.SkippedColumns;
+
     public long BytesTotal => table.BytesTotal;
 
     public long BytesRead => table.BytesRead;
@@ -57,8 +59,6 @@ internal sealed class ImagePathSource(
     public TableOptions? Form => table.Form;
 
     public TableOptions? Layout => table.Layout;
-
-    public IReadOnlyDictionary<string, string>? Units => table.Units;
 
     public IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken)
     {

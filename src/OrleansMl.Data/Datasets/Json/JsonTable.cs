@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Tables;
 using OrleansMl.Updates.Tasks;
 using static System.FormattableString;
@@ -28,14 +29,16 @@ internal sealed class JsonTable : IForeignTable
 
     /// <summary>Scans all objects in a file.</summary>
     public JsonTable(DatasetSourceFile file, TableOptions options, DataOptions limits)
-        : this(Opener(file, options, limits), file.Name, limits, file.TagNames) { }
+        : this(Opener(file, options, limits), file.Name, limits, file.TagNames, file.SkippedColumns)
+    { }
 
     /// <param name="open">Opens the records from the start.</param>
     public JsonTable(
         Func<JsonRecords> open,
         string name,
         DataOptions options,
-        IReadOnlyList<string>? tagNames = null
+        IReadOnlyList<string>? tagNames = null,
+        IReadOnlyCollection<string>? skipped = null
     )
     {
         _open = open;
@@ -62,6 +65,8 @@ internal sealed class JsonTable : IForeignTable
                             )
                         );
                 }
+        foreach (var column in order.Intersect(skipped ?? []))
+            _nested.TryAdd(column, ColumnUnion.SkippedElsewhere);
         Names = [.. order.Where(n => !_nested.ContainsKey(n))];
         if (count > 0 && Names.Count == 0)
             throw new InvalidInputException(
@@ -86,6 +91,8 @@ internal sealed class JsonTable : IForeignTable
                     $"'{n.Key}' was skipped: {n.Value}{(i == 0 && n.Value is Nested ? Layouts : "")}"
             ),
         ];
+
+    public IEnumerable<string> SkippedColumns => _nested.Keys;
 
     public bool HoldsTensors(string column) => _ranks.ContainsKey(column);
 

@@ -9,6 +9,9 @@ namespace OrleansMl.Data.Datasets.Lakes;
 /// </summary>
 internal static class ColumnUnion
 {
+    /// <summary>The reason for leaving out one of <see cref="DatasetSourceFile.SkippedColumns"/>.</summary>
+    public const string SkippedElsewhere = "its values in other files could not be read";
+
     /// <summary>Returns the position of the file whose columns are the table's.</summary>
     public static int FindWidest(
         IReadOnlyList<DatasetSourceFile> files,

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 
@@ -14,6 +15,8 @@ internal sealed class CompletedSource(
 
     public bool ProvidesTestSplit => table.ProvidesTestSplit;
 
+    public IReadOnlyCollection<string> SkippedColumns => table.SkippedColumns;
+
     public long BytesTotal => table.BytesTotal;
 
     public long BytesRead => table.BytesRead;
@@ -25,8 +28,6 @@ internal sealed class CompletedSource(
 
     public TableOptions? Layout => table.Layout;
 
-    public IReadOnlyDictionary<string, string>? Units => table.Units;
-
     public static IRowSource Wrap(IRowSource table, DatasetImportRequest request)
     {
         if (request is not { AppendTo: { } parent, Files: [{ Source: not null }, ..] })
@@ -35,6 +36,11 @@ internal sealed class CompletedSource(
         var absent = parent
             .Schema.ExceptBy(table.Schema.Select(column => column.Name), column => column.Name)
             .ToList();
+        if (absent.Find(column => table.SkippedColumns.Contains(column.Name)) is { } unread)
+            throw new InvalidInputException(
+                $"Cannot append to {parent.Id}: the new files have nested values in column '{unread.Name}' that cannot be read. Correct them, or run a full sync (--full), which skips the column."
+            );
+
         // Files that both lack and add columns are more likely another table, which the append rejects.
         var addsColumns = table
             .Schema.Select(column => column.Name)

@@ -12,6 +12,8 @@ internal sealed class FolderSource(IRowSource table, IReadOnlyList<DatasetSource
 
     public bool ProvidesTestSplit => table.ProvidesTestSplit;
 
+    public IReadOnlyCollection<string> SkippedColumns => table.SkippedColumns;
+
     public long BytesTotal => table.BytesTotal;
 
     public long BytesRead => table.BytesRead;
@@ -21,8 +23,6 @@ internal sealed class FolderSource(IRowSource table, IReadOnlyList<DatasetSource
     public TableOptions? Form => table.Form;
 
     public TableOptions? Layout => table.Layout;
-
-    public IReadOnlyDictionary<string, string>? Units => table.Units;
 
     public string? Decisions => table.Decisions;
 

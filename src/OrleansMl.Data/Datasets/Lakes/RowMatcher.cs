@@ -11,7 +11,7 @@ using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Lakes;
 
-/// <summary>Fetches the shards of the stale rows, and runs a <see cref="MatchRun"/> off the thread pool.</summary>
+/// <summary>Fetches the shards of the rows to compare, and reads them off the thread pool.</summary>
 internal sealed class RowMatcher(ILocalArtifacts artifacts, IOptions<DataOptions> options)
     : IRowMatcher
 {
@@ -52,6 +52,51 @@ internal sealed class RowMatcher(ILocalArtifacts artifacts, IOptions<DataOptions
         finally
         {
             leases.ForEach(lease => lease.Dispose());
+        }
+    }
+
+    public async Task<IReadOnlyList<RowSet?>> MatchKeysAsync(
+        IReadOnlyList<DatasetShard> stored,
+        IReadOnlyList<DatasetShard> added,
+        IReadOnlyList<DatasetColumn> key,
+        CancellationToken cancellationToken
+    )
+    {
+        HashSet<ulong> keys = [];
+        foreach (var shard in added)
+            keys.UnionWith(await HashAsync(shard, key, cancellationToken));
+
+        List<RowSet?> matches = [];
+        foreach (var shard in stored)
+        {
+            var rows = new RowSetBuilder();
+            foreach (var (row, hash) in (await HashAsync(shard, key, cancellationToken)).Index())
+            {
+                if (keys.Contains(hash))
+                    rows.Add(row);
+            }
+            matches.Add(rows.Count > 0 ? rows.ToSet() : null);
+        }
+        return matches;
+    }
+
+    private async Task<List<ulong>> HashAsync(
+        DatasetShard shard,
+        IReadOnlyList<DatasetColumn> columns,
+        CancellationToken cancellationToken
+    )
+    {
+        var hasher = new RowHasher(columns);
+        using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
+        return await OffPool.RunAsync(
+            () => ShardReader.Read(file.Path, columns, 0, shard.Rows).SelectMany(Hash).ToList(),
+            cancellationToken
+        );
+
+        IEnumerable<ulong> Hash(DatasetBatch batch)
+        {
+            ColumnBatch[] values = [.. batch.Columns];
+            return Enumerable.Range(0, batch.Rows).Select(row => hasher.Hash(values, row));
         }
     }
 

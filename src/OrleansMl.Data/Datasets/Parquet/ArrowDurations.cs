@@ -32,19 +32,18 @@ internal static class ArrowDurations
     }
 
     /// <summary>Says in which unit a duration column is stored.</summary>
-    public static string Describe(ParquetColumn column)
-    {
-        var unit = column.Type.Unit switch
+    public static string Describe(ParquetColumn column) =>
+        $"'{column.Column.Name}' is a duration, in {(column.Column.Kind is ColumnKind.Integer ? UnitOf(column) : "seconds")}";
+
+    /// <summary>Names the unit in the file.</summary>
+    public static string UnitOf(ParquetColumn column) =>
+        column.Type.Unit switch
         {
             Second => "seconds",
             1_000_000 => "milliseconds",
             1_000 => "microseconds",
             _ => "nanoseconds",
         };
-        return column.Column.Kind is ColumnKind.Integer
-            ? $"'{column.Column.Name}' holds durations, but the dataset stores this column as integers. Its values were kept in {unit}, as in the file. Check that the dataset's other rows are also in {unit}. To convert the column to seconds, import all files again"
-            : $"'{column.Column.Name}' is a duration, in seconds";
-    }
 
     private static bool IsPlainInteger(ParquetColumn column) =>
         column is { Column.Kind: ColumnKind.Integer, Type.Coding: ParquetCoding.Plain };

@@ -28,18 +28,19 @@ internal static class ColumnMetadata
     }
 
     /// <summary>Returns the described columns that match the file's own types. Another tool may have changed the file and kept its metadata.</summary>
-    public static Dictionary<int, ParquetColumn> Read(FileMetaData file, DataOptions limits)
+    public static Dictionary<int, ParquetColumn> Read(
+        SchemaDescriptor schema,
+        IReadOnlyDictionary<string, string> metadata,
+        DataOptions limits
+    )
     {
         Dictionary<int, ParquetColumn> found = [];
-        foreach (var column in Parse(file.KeyValueMetadata.GetValueOrDefault(Key)))
+        foreach (var column in Parse(metadata.GetValueOrDefault(Key)))
         {
-            if (
-                column?.Name is null
-                || file.Schema.ColumnIndex(column.Name) is not (>= 0 and var i)
-            )
+            if (column?.Name is null || schema.ColumnIndex(column.Name) is not (>= 0 and var i))
                 continue;
 
-            var stored = file.Schema.Column(i);
+            var stored = schema.Column(i);
             var plain = new DatasetColumn { Name = column.Name, Kind = column.Kind };
             if (IsImage(column, stored, limits))
                 Add(plain with { Shape = column.Shape });

@@ -57,7 +57,7 @@ internal sealed class ParquetBatchReader : IDisposable
 
     public long RowsRead { get; private set; }
 
-    public long Rows => _file.Reader.FileMetaData.NumRows;
+    public long Rows => _file.Rows;
 
     /// <summary>The count and first example, per column, of unrepresentable values that were read as missing.</summary>
     public IEnumerable<(string Column, long Values, string First)> Odd =>
@@ -123,9 +123,9 @@ internal sealed class ParquetBatchReader : IDisposable
             RowsRead += rows;
             return rows;
         }
-        catch (Exception e) when (ParquetFile.IsFromFile(e))
+        catch (Exception e) when (ParquetLibrary.IsFromFile(e))
         {
-            throw ParquetFile.Unreadable(_file.Name, e);
+            throw ParquetLibrary.Unreadable(_file.Name, e);
         }
     }
 
@@ -186,7 +186,7 @@ internal sealed class ParquetBatchReader : IDisposable
     {
         for (var row = 0; row < rows; row++)
         {
-            var text = texts.MoveNext() ? texts.Current : null;
+            var text = texts.MoveNext() ? texts.Current : throw TooFewRows();
             if (text?.Length > _options.MaxTextLength)
                 throw CreateError(
                     _columns[index],
@@ -206,12 +206,21 @@ internal sealed class ParquetBatchReader : IDisposable
         if (ImagesOf?.Invoke(name) is not { } images)
             return;
         for (var row = 0; row < rows; row++)
+        {
+            // The row is dropped later, but its image would stay in the dataset's pack.
+            if (_file.DeletedRows?.Contains(RowsRead + row) is true)
+            {
+                ParquetImages.SkipNext(_readers[index]!, _pathReaders[index]);
+                continue;
+            }
+
             _buffer.Columns[index].Texts![row] = ParquetImages.ReadNext(
                 _readers[index]!,
                 _pathReaders[index],
                 images,
                 Invariant($"{_file.Name}, row {RowsRead + row + 1}, column '{name}'")
             );
+        }
     }
 
     private void ReadColumn(int index, int rows)
@@ -300,6 +309,7 @@ internal sealed class ParquetBatchReader : IDisposable
         {
             var wanted = Math.Min(rows - read, ValuesPerRead);
             var levels = there == 0 ? default : _levels.AsSpan(0, wanted);
+            reader.SkipEmptyPages();
             var count = Advance(reader.ReadBatch(wanted, levels, default, got, out _));
             for (int i = 0, value = 0; i < count; i++)
             {
@@ -335,6 +345,7 @@ internal sealed class ParquetBatchReader : IDisposable
         var repetitions = new short[total];
         for (var read = 0; read < total; )
         {
+            reader.SkipEmptyPages();
             var count = Advance(
                 reader.ReadBatch(
                     total - read,
@@ -420,12 +431,12 @@ internal sealed class ParquetBatchReader : IDisposable
     private UnreadColumnException CreateError(ParquetColumn column, int row, string what) =>
         new(column.Column.Name, Invariant($"row {RowsRead + row + 1} {what}"));
 
-    private int Advance(long read) =>
-        read > 0
-            ? (int)read
-            : throw new InvalidInputException(
-                Invariant(
-                    $"{_file.Name}: the Parquet footer declares {Rows} rows, but the file contains fewer."
-                )
-            );
+    private int Advance(long read) => read > 0 ? (int)read : throw TooFewRows();
+
+    private InvalidInputException TooFewRows() =>
+        new(
+            Invariant(
+                $"{_file.Name}: the Parquet footer declares {Rows} rows, but the file contains fewer."
+            )
+        );
 }

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Core.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Lakes.Delta;
 using ParquetSharp;
 using static System.FormattableString;
@@ -13,12 +14,14 @@ internal sealed class ParquetFile : IDisposable
 {
     private readonly Dictionary<string, string> _leftOut = [];
     private readonly DataOptions _options;
+    private readonly IReadOnlyDictionary<string, string> _metadata;
 
     /// <summary>Opens a file and inspects its columns.</summary>
     /// <exception cref="InvalidInputException">The file is not complete Parquet, or has too many columns or duplicate column names.</exception>
     public ParquetFile(DatasetSourceFile file, DataOptions options)
     {
         Name = file.Name;
+        DeletedRows = file.Delta?.DeletedRows;
         _options = options;
         if (!File.Exists(file.Path))
             throw new InvalidInputException(
@@ -27,11 +30,11 @@ internal sealed class ParquetFile : IDisposable
         ParquetFileReader? reader = null;
         try
         {
-            // Read in pieces: a row group may be as large as the file.
-            using var properties = ReaderProperties.GetDefaultReaderProperties();
-            properties.EnableBufferedStream();
+            using var properties = ParquetLibrary.CreateProperties();
             reader = new ParquetFileReader(file.Path, properties);
             Reader = reader;
+            Rows = reader.CountRows();
+            _metadata = ParquetLibrary.ReadMetadata(reader.FileMetaData, file.Path);
             Columns = file.Delta is { } layout
                 ? DeltaColumns.Map(
                     file,
@@ -42,10 +45,10 @@ internal sealed class ParquetFile : IDisposable
                 )
                 : WithMetadata(file.Path, Find(file));
         }
-        catch (Exception e) when (IsFromFile(e))
+        catch (Exception e) when (ParquetLibrary.IsFromFile(e))
         {
             reader?.Dispose();
-            throw Unreadable(file.Name, e);
+            throw ParquetLibrary.Unreadable(file.Name, e);
         }
         catch (InvalidInputException)
         {
@@ -58,6 +61,11 @@ internal sealed class ParquetFile : IDisposable
 
     public ParquetFileReader Reader { get; }
 
+    public long Rows { get; }
+
+    /// <inheritdoc cref="DeltaFileLayout.DeletedRows"/>
+    public RowSet? DeletedRows { get; }
+
     /// <summary>The columns with supported types.</summary>
     public IReadOnlyList<ParquetColumn> Columns { get; }
 
@@ -66,20 +74,6 @@ internal sealed class ParquetFile : IDisposable
 
     /// <summary>The skipped columns, with reasons.</summary>
     public IReadOnlyDictionary<string, string> LeftOut => _leftOut;
-
-    public static InvalidInputException Unreadable(string name, Exception e) =>
-        new($"{name}: the Parquet file is incomplete or corrupt ({Describe(e)}).", e);
-
-    // ParquetSharp puts the mangled name of the C++ exception first.
-    private static string Describe(Exception e) =>
-        e is ParquetException
-        && e.Message.Split("(message: '", 2) is [_, [.. var message, '\'', ')']]
-            ? message.TrimEnd('.')
-            : e.Message;
-
-    /// <summary>Checks whether the file caused an exception: a Parquet error, or a type that the library does not support.</summary>
-    public static bool IsFromFile(Exception e) =>
-        e is ParquetException or ArgumentOutOfRangeException or NotSupportedException;
 
     public void Dispose() => Reader.Dispose();
 
@@ -100,8 +94,8 @@ internal sealed class ParquetFile : IDisposable
                 )
             );
         var found = new List<ParquetColumn>();
-        var features = new HuggingFaceFeatures(Reader.FileMetaData.KeyValueMetadata);
-        var described = ColumnMetadata.Read(Reader.FileMetaData, _options);
+        var features = new HuggingFaceFeatures(_metadata);
+        var described = ColumnMetadata.Read(schema, _metadata, _options);
         foreach (var column in columns)
         {
             var parts = column.ToList();
@@ -158,21 +152,20 @@ internal sealed class ParquetFile : IDisposable
 
     private List<ParquetColumn> WithMetadata(string path, List<ParquetColumn> columns)
     {
-        var metadata = Reader.FileMetaData.KeyValueMetadata;
-        if (metadata.ContainsKey(ArrowDurations.SchemaKey))
+        if (_metadata.ContainsKey(ArrowDurations.SchemaKey))
             columns = ArrowCalendars.Apply(path, ArrowDurations.Apply(path, columns));
 
         // set_index(name, drop=False) keeps a column with the index's name.
         if (
-            PandasRangeIndex.Find(metadata) is not { } index
+            PandasRangeIndex.Find(_metadata) is not { } index
             || _leftOut.ContainsKey(index.Name)
             || columns.Exists(column => column.Column.Name == index.Name)
         )
             return columns;
 
-        if (index.Length != Reader.FileMetaData.NumRows)
+        if (index.Length != Rows)
             _leftOut[index.Name] = Invariant(
-                $"it is a pandas index of {index.Length} values, but the file has {Reader.FileMetaData.NumRows} rows"
+                $"it is a pandas index of {index.Length} values, but the file has {Rows} rows"
             );
         else if (columns.Count >= _options.MaxColumns)
             _leftOut[index.Name] = Invariant(
@@ -187,7 +180,10 @@ internal sealed class ParquetFile : IDisposable
     private string? Add(List<ParquetColumn> found, string name, int depth, int ordinal)
     {
         var descriptor = Reader.FileMetaData.Schema.Column(ordinal);
-        using var logical = descriptor.LogicalType;
+        using var logical = descriptor.FindLogicalType();
+        if (logical is null)
+            return "it has an unsupported logical type, such as GEOMETRY or GEOGRAPHY";
+
         var type = ParquetType.Of(descriptor.PhysicalType, logical);
         var isList = descriptor.MaxRepetitionLevel > 0;
         if (depth > 1 && !isList)
@@ -218,9 +214,25 @@ internal sealed class ParquetFile : IDisposable
                 column = column with { Kind = ColumnKind.Vector, Shape = [length] };
             }
         }
+        else if (type.Kind is ColumnKind.Text && logical is NoneLogicalType)
+        {
+            // Only values show whether bytes are strings or images.
+            type = type with { IsEmpty = HasOnlyNulls(ordinal) };
+        }
         found.Add(new ParquetColumn(column, ordinal, type, descriptor.MaxDefinitionLevel));
         return null;
     }
+
+    private bool HasOnlyNulls(int ordinal) =>
+        Enumerable
+            .Range(0, Reader.FileMetaData.NumRowGroups)
+            .All(index =>
+            {
+                using var group = Reader.RowGroup(index);
+                using var chunk = group.MetaData.GetColumnChunkMetaData(ordinal);
+                using var statistics = chunk.Statistics;
+                return (statistics?.NullCount ?? 0) == chunk.NumValues;
+            });
 
     // Infers the elements per row from row group counts; each row is verified when read.
     private int? LengthOf(int ordinal)
@@ -240,6 +252,8 @@ internal sealed class ParquetFile : IDisposable
                 return null;
             length = (int)(values / rows);
         }
-        return length ?? 1;
+
+        // A missing list counts as one value.
+        return length is 1 && HasOnlyNulls(ordinal) ? null : length ?? 1;
     }
 }

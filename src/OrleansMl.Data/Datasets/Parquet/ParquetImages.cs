@@ -24,7 +24,7 @@ internal static class ParquetImages
         var paths = leaves.FindAll(leaf => leaf.Path is [_, "path"]);
         if (bytes is not [var (path, ordinal)] || leaves.Count != 1 + paths.Count)
             return null;
-        using var logical = schema.Column(ordinal).LogicalType;
+        using var logical = schema.Column(ordinal).FindLogicalType();
         if (
             logical is not NoneLogicalType
             || !(features.IsImage(path[0]) || StartsWithImages(file, ordinal))
@@ -64,6 +64,13 @@ internal static class ParquetImages
         return null;
     }
 
+    public static void SkipNext(ColumnReader bytes, ColumnReader? paths)
+    {
+        TryRead(bytes, out _);
+        if (paths is not null)
+            TryRead(paths, out _);
+    }
+
     private static bool StartsWithImages(ParquetFileReader file, int ordinal)
     {
         var sampled = 0;
@@ -71,7 +78,7 @@ internal static class ParquetImages
         {
             using var group = file.RowGroup(g);
             using var reader = group.Column(ordinal);
-            while (sampled < SampledValues && reader.HasNext)
+            while (sampled < SampledValues && reader.SkipEmptyPages())
             {
                 if (!TryRead(reader, out var value))
                     continue;
@@ -90,6 +97,7 @@ internal static class ParquetImages
     private static unsafe bool TryRead(ColumnReader reader, out ReadOnlySpan<byte> value)
     {
         Span<ByteArray> values = stackalloc ByteArray[1];
+        reader.SkipEmptyPages();
         if (
             ((ColumnReader<ByteArray>)reader).ReadBatch(
                 1,

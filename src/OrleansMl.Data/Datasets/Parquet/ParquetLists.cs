@@ -109,7 +109,7 @@ internal sealed class ParquetLists
 
     private bool HasEntry()
     {
-        if (_next == _count && _reader.HasNext)
+        if (_next == _count && _reader.SkipEmptyPages())
         {
             _count = _read();
             _next = 0;

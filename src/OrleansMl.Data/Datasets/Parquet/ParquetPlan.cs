@@ -29,13 +29,18 @@ internal sealed class ParquetPlan
         foreach (var source in request.Files)
         {
             using var file = new ParquetFile(source, options);
-            names.Add([.. file.Columns.Select(c => c.Column.Name)]);
+            var known = file.Rows == 0 ? AddKnown(file) : [];
+            names.Add([.. file.Columns.Select(c => c.Column.Name).Union(known)]);
             _notes.AddRange(file.Notes);
-            foreach (var (name, reason) in file.LeftOut)
+            foreach (var (name, reason) in file.LeftOut.ExceptBy(known, column => column.Key))
                 LeaveOut(file, name, reason);
-            foreach (var column in file.Columns)
+            foreach (var column in file.Columns.ExceptBy(known, column => column.Column.Name))
+            {
+                if (source.SkippedColumns.Contains(column.Column.Name))
+                    LeaveOut(file, column.Column.Name, ColumnUnion.SkippedElsewhere);
                 Add(file, column);
-            if (!isWhole)
+            }
+            if (!isWhole || file.Rows == 0)
                 continue;
             foreach (var column in file.Columns)
                 if (_columns.ContainsKey(column.Column.Name))
@@ -52,6 +57,9 @@ internal sealed class ParquetPlan
 
     /// <summary>The columns that are read, with their kinds.</summary>
     public IReadOnlyList<DatasetColumn> Schema { get; }
+
+    /// <inheritdoc cref="IRowSource.SkippedColumns"/>
+    public IReadOnlyCollection<string> SkippedColumns => _leftOut.Keys;
 
     /// <summary>Notes for the user about skipped or reinterpreted columns.</summary>
     public IEnumerable<string> Notes =>
@@ -81,6 +89,8 @@ internal sealed class ParquetPlan
                         : throw new InvalidInputException(
                             $"{file.Name}: column '{s.Name}' is missing, but is present in {_first}. All files must have the same columns."
                         );
+                if (column.Type.IsEmpty && s.Kind is ColumnKind.ImageFile)
+                    return ParquetColumn.Absent(s, column.Type);
                 return
                     Fit(column, s.Kind) is { } fits
                     && fits.Column.Kind == s.Kind
@@ -108,6 +118,22 @@ internal sealed class ParquetPlan
             if (_columns[name].Column.Kind is ColumnKind.Vector)
                 _columns[name] = _columns[name].As(ColumnKind.Tensor)!;
         }
+    }
+
+    /// <summary>Gives a file without rows the dataset's columns, since only values show the length of a list or an image.</summary>
+    private List<string> AddKnown(ParquetFile file)
+    {
+        List<DatasetColumn> known =
+        [
+            .. file
+                .Columns.Select(column => column.Column.Name)
+                .Concat(file.LeftOut.Keys)
+                .Select(FindKnown)
+                .OfType<DatasetColumn>(),
+        ];
+        foreach (var column in known)
+            _columns[column.Name] = ParquetColumn.Absent(column, new ParquetType(column.Kind));
+        return known.ConvertAll(column => column.Name);
     }
 
     private void Add(ParquetFile file, ParquetColumn column)
@@ -156,7 +182,10 @@ internal sealed class ParquetPlan
             _becameText.TryAdd(name, "the file's metadata names its classes");
         }
         if (column.Type.Coding is ParquetCoding.Duration)
+        {
+            RequireKnownUnit(file, column);
             _notes.Add(ArrowDurations.Describe(column));
+        }
         column = UnifyLists(column);
         // A column may be empty in one file, or integer in one and floating-point in another.
         if (
@@ -168,6 +197,28 @@ internal sealed class ParquetPlan
             _columns[name] = column;
         else if (column.Column is { Kind: ColumnKind.Vector, Datatype: null })
             _columns[name] = before with { Column = before.Column with { Datatype = null } };
+    }
+
+    // A column of integers does not record the unit of its durations.
+    private void RequireKnownUnit(ParquetFile file, ParquetColumn column)
+    {
+        var name = column.Column.Name;
+        if (column.Column.Kind is not ColumnKind.Integer)
+            return;
+
+        var found =
+            $"{file.Name}: column '{name}' holds durations in {ArrowDurations.UnitOf(column)}";
+        if (!_request.ColumnKinds.ContainsKey(name))
+            throw new InvalidInputException(
+                $"{found}, but the dataset has integers of an unknown unit. If the units are the same, pass --column {name}=integer. Otherwise import all files again, which converts them to seconds."
+            );
+        if (
+            _columns.GetValueOrDefault(name) is { Type.Coding: ParquetCoding.Duration } other
+            && other.Type.Unit != column.Type.Unit
+        )
+            throw new InvalidInputException(
+                $"{found}, but another file has {ArrowDurations.UnitOf(other)}. Omit --column {name}=integer to convert both to seconds."
+            );
     }
 
     /// <summary>Reads integer lists as tensors if other files or the earlier rows have another length.</summary>
@@ -242,10 +293,12 @@ internal sealed class ParquetPlan
             && _request.ColumnKinds.GetValueOrDefault(name) is not ColumnKind.Vector
             && (_request.AppendTo is null || IsNeeded(name))
             && column.As(ColumnKind.Tensor) is { } tensor
-            && TryRead(file, tensor) is null
         )
         {
-            _columns[name] = tensor;
+            if (TryRead(file, tensor) is { } problem)
+                LeaveOut(file, name, problem);
+            else
+                _columns[name] = tensor;
             return;
         }
         if (

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Apache.Arrow;
+using Apache.Arrow.Ipc;
 using Apache.Arrow.Types;
 
 namespace OrleansMl.Data.Datasets.Parquet;
@@ -15,11 +16,11 @@ internal static class ParquetRecords
     {
         using var properties = ParquetSharp.Arrow.ArrowReaderProperties.GetDefault();
         properties.BatchSize = BatchRows;
-        using var file = new ParquetSharp.Arrow.FileReader(path, arrowProperties: properties);
+        using var reading = ParquetLibrary.CreateProperties();
+        using var file = new ParquetSharp.Arrow.FileReader(path, reading, properties);
         using var batches = file.GetRecordBatchReader(columns: leaves);
 
-        // The reader completes synchronously.
-        while (batches.ReadNextRecordBatchAsync().AsTask().GetAwaiter().GetResult() is { } batch)
+        while (ReadBatch(batches) is { } batch)
         {
             using (batch)
             {
@@ -28,6 +29,20 @@ internal static class ParquetRecords
                         ToObject(batch.Schema.FieldsList, [.. batch.Arrays], row)
                     );
             }
+        }
+    }
+
+    private static RecordBatch? ReadBatch(IArrowArrayStream batches)
+    {
+        try
+        {
+            // The reader completes synchronously.
+            return batches.ReadNextRecordBatchAsync().AsTask().GetAwaiter().GetResult();
+        }
+        catch (Exception error) when (error.GetType() == typeof(Exception))
+        {
+            // Arrow reports a damaged page with the base type.
+            throw new ParquetSharp.ParquetException(nameof(Apache.Arrow), error.Message);
         }
     }
 

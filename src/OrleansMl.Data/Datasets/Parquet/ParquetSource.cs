@@ -25,12 +25,15 @@ internal sealed class ParquetSource : IRowSource
     /// <param name="isWhole">Whether to scan all values first.</param>
     public ParquetSource(DatasetImportRequest request, DataOptions options, bool isWhole)
     {
-        _files = request.Files;
+        // The schema of a file without rows is only its writer's guess.
+        _files = request.Files is [_]
+            ? request.Files
+            : [.. request.Files.Where(HasRows).DefaultIfEmpty(request.Files[0])];
         _options = options;
         _personalData = request.PersonalData;
         _splits = [.. _files.Select(f => GivenSplit.OfFile(f.Name, request.Splits))];
         _lengths = [.. _files.Select(f => new FileInfo(f.Path).Length)];
-        _plan = new ParquetPlan(request, options, isWhole);
+        _plan = new ParquetPlan(request with { Files = _files }, options, isWhole);
         IsWhole = isWhole;
     }
 
@@ -58,6 +61,8 @@ internal sealed class ParquetSource : IRowSource
     /// <summary>Receives the embedded images, except those of dropped columns.</summary>
     public ImageCollector? Images { get; init; }
 
+    public IReadOnlyCollection<string> SkippedColumns => _plan.SkippedColumns;
+
     public string Decisions => "";
 
     private bool IsWhole { get; }
@@ -69,6 +74,9 @@ internal sealed class ParquetSource : IRowSource
         {
             var bytesBefore = _lengths.Take(f).Sum();
             using var file = new ParquetFile(_files[f], _options);
+            if (file.Rows == 0)
+                continue;
+
             using var reader = new ParquetBatchReader(file, _plan.Match(file), buffer, _options)
             {
                 ImagesOf = column => _personalData.Protects(column) ? null : Images,
@@ -94,6 +102,8 @@ internal sealed class ParquetSource : IRowSource
     }
 
     public void Dispose() { }
+
+    private static bool HasRows(DatasetSourceFile file) => ParquetLibrary.CountRows(file) != 0;
 
     private int Read(ParquetBatchReader reader)
     {

@@ -20,6 +20,8 @@ internal sealed class PartitionedSource(
 
     public bool ProvidesTestSplit => table.ProvidesTestSplit;
 
+    public IReadOnlyCollection<string> SkippedColumns => table.SkippedColumns;
+
     public long BytesTotal => table.BytesTotal;
 
     public long BytesRead => table.BytesRead;
@@ -36,8 +38,6 @@ internal sealed class PartitionedSource(
     public TableOptions? Form => table.Form;
 
     public TableOptions? Layout => table.Layout;
-
-    public IReadOnlyDictionary<string, string>? Units => table.Units;
 
     public string? Decisions => table.Decisions;
 

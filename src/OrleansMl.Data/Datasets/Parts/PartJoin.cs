@@ -18,6 +18,7 @@ internal sealed class PartJoin(DatasetImportRequest request, StatisticsLimits li
     private readonly StatisticsSum _statistics = new(limits);
     private readonly PartNotes _notes = new();
     private readonly OrderedDictionary<string, PersonalColumn> _personalData = [];
+    private readonly HashSet<string> _skippedColumns = [];
     private ImportedPart? _first;
     private TableOptions? _form;
     private CountedRows? _rows;
@@ -37,6 +38,7 @@ internal sealed class PartJoin(DatasetImportRequest request, StatisticsLimits li
         if (!Agrees(_first, part) || !TryAddForm(part.Rows.Form))
             return false;
 
+        _skippedColumns.UnionWith(part.Rows.SkippedColumns);
         _shards.AddRange(part.Rows.Shards);
         _statistics.Add(part.Rows.Statistics);
         _notes.Add(files, part.Rows.Reading);
@@ -66,6 +68,7 @@ internal sealed class PartJoin(DatasetImportRequest request, StatisticsLimits li
             Statistics = ImportRun.AddToParent(parent, schema, added, limits),
             Source = string.Join(", ", request.Files.Select(file => file.Name)),
             Reading = _notes.ToSentences(),
+            SkippedColumns = _skippedColumns,
             Form = _form,
             PersonalData = [.. _personalData.Values],
         };

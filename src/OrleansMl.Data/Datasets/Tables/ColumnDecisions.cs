@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Calendars;
+using OrleansMl.Core.Datasets.Normalization;
 using OrleansMl.Data.Datasets.Tables.Cells;
 using static System.FormattableString;
 
@@ -16,6 +17,7 @@ internal sealed class ColumnDecisions
 
     private readonly IReadOnlyList<ColumnTypeEvidence> _evidence;
     private readonly TableAmbiguityErrors _ambiguities;
+    private readonly Centuries _centuries;
     private readonly char? _mark;
     private readonly char? _separatorsMark;
     private readonly bool? _dayFirst;
@@ -30,12 +32,14 @@ internal sealed class ColumnDecisions
         TableOptions options,
         TableOptions? before,
         bool hasCommas,
-        bool isWhole
+        bool isWhole,
+        int thisYear
     )
     {
         evidence = [.. evidence.Select(f => f.WithoutUnit)];
         _evidence = evidence;
         _ambiguities = new TableAmbiguityErrors(isWhole);
+        _centuries = new Centuries(options.LastYear ?? before?.LastYear, thisYear, _ambiguities);
         _isWhole = isWhole;
         _mark = ParseMark(options.DecimalMark)
             ?? One(
@@ -81,7 +85,17 @@ internal sealed class ColumnDecisions
     public ColumnReading Decide(string name, int column, ColumnKind? set, bool mayWiden = false)
     {
         var evidence = _evidence[column];
-        if (mayWiden && set == ColumnKind.Integer && HasDecimals(evidence))
+        // A numeric column may mix units, and numbers without one.
+        if (
+            set is ColumnKind.Number or ColumnKind.Integer
+            && evidence.Measured * 2 >= evidence.Values
+        )
+            evidence = evidence.Measures ?? evidence;
+        if (
+            mayWiden
+            && set == ColumnKind.Integer
+            && (HasDecimals(evidence) || _evidence[column].OtherUnit is not null)
+        )
             set = ColumnKind.Number;
         var reading = (set ?? Kind(evidence)) switch
         {
@@ -168,7 +182,7 @@ internal sealed class ColumnDecisions
                     numbers,
                     isPoint ? evidence.OnlyComma : evidence.OnlyPoint
                 );
-            if (TextInstead(evidence, hasDecimals) is { } note)
+            if (TextInstead(name, evidence, hasDecimals) is { } note)
                 return new ColumnReading { Kind = ColumnKind.Text, Note = note };
             if (evidence is { Sign: NumberText.Percent } && evidence.Signed < evidence.Values)
                 throw _ambiguities.Percent(
@@ -184,10 +198,10 @@ internal sealed class ColumnDecisions
             Kind = set ?? (hasDecimals ? ColumnKind.Number : ColumnKind.Integer),
             Mark = mark,
             Sign = evidence.Sign,
-            HasMixedSigns = evidence.SignConflict is not null,
+            MayHoldDottedCodes = ColumnHeaders.IsDottedCode(name),
             HasSignedNumbers =
                 hasDecimals || (evidence.HasSignedNumbers && (_isWhole || set is not null)),
-            Unit = evidence.Unit,
+            Unit = set is null ? evidence.Unit : evidence.FirstUnit,
             IsMarkSettled = _mark is not null || HasOwnMark(evidence) || assumed is not null,
             Note =
                 assumed is not null ? Assumed(assumed, mark)
@@ -221,12 +235,14 @@ internal sealed class ColumnDecisions
     }
 
     // Returns the reason to keep values as text if parsing them would lose information.
-    private string? TextInstead(ColumnTypeEvidence evidence, bool hasDecimals)
+    private string? TextInstead(string name, ColumnTypeEvidence evidence, bool hasDecimals)
     {
         if (evidence.OtherSign is { } other)
             return Invariant(
                 $"because it mixes {evidence.Sign} with other currencies or units ('{other.Text}', line {other.Line})"
             );
+        if (evidence.TrailingZero is { } code && ColumnHeaders.IsDottedCode(name))
+            return Invariant($"because {code.Text} (line {code.Line}) would lose its last zero");
         if (hasDecimals)
             return null;
         if (evidence.LeadingZeros is { } zeros)
@@ -242,10 +258,10 @@ internal sealed class ColumnDecisions
 
     private ColumnReading Date(string name, ColumnTypeEvidence evidence, ColumnKind? set)
     {
+        var reading = _centuries.Apply(new() { Kind = ColumnKind.Date }, name, evidence);
         if (FindPeriods(name, evidence) is { } periods)
-            return new ColumnReading
+            return reading with
             {
-                Kind = ColumnKind.Date,
                 Periods = periods,
                 Note =
                     $"{evidence.FirstWord} read as {DatasetDates.Format(periods.Read(evidence.FirstWord!)!.Value)}",
@@ -266,10 +282,9 @@ internal sealed class ColumnDecisions
             : (bool?)null;
         var dayFirst = IsOrderSpecified ? _dayFirst : own ?? _dayFirst;
         if (dayFirst is null && evidence.AmbiguousDate is { } unclear)
-            throw _ambiguities.Date(name, unclear);
-        return new ColumnReading
+            throw _ambiguities.Date(name, unclear, reading.LastYear);
+        return reading with
         {
-            Kind = ColumnKind.Date,
             IsDayFirst = dayFirst ?? true,
             IsOrderSettled = dayFirst is not null,
             Note =

@@ -36,8 +36,23 @@ internal sealed record ColumnReading
     /// <summary>The numbers' percent or currency sign.</summary>
     public string? Sign { get; init; }
 
-    /// <summary>Whether its numbers are known to have conflicting signs, which a warning reports.</summary>
-    public bool HasMixedSigns { get; init; }
+    /// <summary>Whether the caller declared the kind, and so chose to read numbers with and without a percent sign or unit alike.</summary>
+    public bool IsDeclared { get; init; }
+
+    /// <summary>Whether the column's name announces codes, of which 1.1 and 1.10 are two.</summary>
+    public bool MayHoldDottedCodes { get; init; }
+
+    /// <summary>Whether NA is a value of this text column.</summary>
+    public bool KeepsNa { get; init; }
+
+    /// <summary>Whether the apostrophes that escape formulas are removed.</summary>
+    public bool RemovesGuards { get; init; }
+
+    /// <summary>The latest year that a two-digit year can mean.</summary>
+    public int LastYear { get; init; }
+
+    /// <summary>The latest year that a two-digit year may be taken for. A later one calls for inspecting all rows.</summary>
+    public int LastSettledYear { get; init; }
 
     /// <summary>Whether a value such as +447700900123 is known to be a number instead of a phone number.</summary>
     public bool HasSignedNumbers { get; init; }
@@ -45,7 +60,7 @@ internal sealed record ColumnReading
     /// <summary>Whether the version being appended to fixed the kind, so that the caller has not chosen to read codes as numbers.</summary>
     public bool IsInherited { get; init; }
 
-    /// <summary>The numbers' unit.</summary>
+    /// <summary>The unit into which numbers that have one are converted.</summary>
     public string? Unit { get; init; }
 
     /// <summary>Whether dates have the day before the month.</summary>
@@ -74,7 +89,7 @@ internal sealed record ColumnReading
         Kind switch
         {
             _ when IsLeftOut => "skipped",
-            ColumnKind.Text => $"{IsExact}/{KeepsSpaces}",
+            ColumnKind.Text => $"{IsExact}/{KeepsSpaces}/{KeepsNa}/{RemovesGuards}",
             ColumnKind.Number or ColumnKind.Integer => $"{Mark}",
             ColumnKind.Date => $"{IsDayFirst}/{Periods}",
             _ => "",

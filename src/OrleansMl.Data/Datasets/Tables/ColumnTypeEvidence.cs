@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Globalization;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Validation;
 using OrleansMl.Data.Datasets.Tables.Cells;
 using OrleansMl.Updates.Tasks;
 
@@ -11,6 +13,7 @@ internal sealed class ColumnTypeEvidence
 {
     private const int DigitsOfLong = 19;
     private const int PhonesPerPlaceholder = 9;
+    private const int LongestAbbreviation = 5;
     private const int LongestName = 40;
     private const int SentenceSpaces = 3;
 
@@ -20,6 +23,9 @@ internal sealed class ColumnTypeEvidence
 
     private static readonly SearchValues<char> RangeLetters = SearchValues.Create("0123456789-–% ");
 
+    private readonly Dictionary<int, CellPlace> _shortYears = [];
+    private int _mostDigits;
+    private bool _hasGuards;
     private long _next = long.MinValue;
     private long _phones;
     private long _lists;
@@ -36,6 +42,33 @@ internal sealed class ColumnTypeEvidence
 
     /// <summary>The first marker that would be a real value in a text column.</summary>
     public string? KeptWord { get; private set; }
+
+    /// <summary>Whether any cell is exactly NA.</summary>
+    public bool HasNa { get; private set; }
+
+    /// <summary>Whether all values are short and in capitals, like NO and EMEA.</summary>
+    public bool AreAbbreviations { get; private set; } = true;
+
+    /// <summary>Whether all values have two characters.</summary>
+    public bool HaveTwoLetters { get; private set; } = true;
+
+    /// <summary>Whether any value is not in quotes.</summary>
+    public bool HasUnquoted { get; private set; }
+
+    /// <summary>Whether any value looks like a formula and lacks the apostrophe that our CSV files put in front.</summary>
+    public bool HasBareFormulas { get; private set; }
+
+    /// <summary>Whether some values look like formulas, and all of those are escaped as in our CSV files.</summary>
+    public bool HasGuards => _hasGuards && !HasBareFormulas;
+
+    /// <summary>The largest magnitude of the numbers: exact up to 1, and to a power of ten beyond.</summary>
+    public double Largest { get; private set; }
+
+    /// <summary>The first date of each two-digit year.</summary>
+    public IReadOnlyDictionary<int, CellPlace> ShortYears => _shortYears;
+
+    /// <summary>The first number such as 1.10, whose last digit a number would lose.</summary>
+    public CellPlace? TrailingZero { get; private set; }
 
     /// <summary>The number of cells that parse with a decimal point.</summary>
     public long NumbersWithPoint { get; private set; }
@@ -76,18 +109,14 @@ internal sealed class ColumnTypeEvidence
 
     public CellPlace? OtherSign { get; private set; }
 
-    /// <summary>The first number with a percent or currency sign.</summary>
-    public CellPlace? FirstSigned { get; private set; }
-
-    /// <summary>The first number without a percent or currency sign.</summary>
-    public CellPlace? FirstUnsigned { get; private set; }
-
-    /// <summary>A number whose sign conflicts with <see cref="Sign"/>, or null. An amount may omit its currency, but 0.1 among percentages is ambiguous.</summary>
-    public CellPlace? SignConflict =>
-        OtherSign ?? (Sign == NumberText.Percent ? FirstUnsigned : null);
-
     /// <summary>The numbers' unit, if all that have one agree.</summary>
-    public string? Unit => _unit ?? (OtherUnit is null ? _measures?._unit : null);
+    public string? Unit => OtherUnit is null ? FirstUnit : null;
+
+    /// <summary>The unit of the first number that has one.</summary>
+    public string? FirstUnit => _unit ?? _measures?._unit;
+
+    /// <summary>The evidence for the numbers that have a unit, without it; null if there are none.</summary>
+    public ColumnTypeEvidence? Measures => _measures;
 
     /// <summary>The count of numbers with any unit.</summary>
     public long Measured { get; private set; }
@@ -139,19 +168,33 @@ internal sealed class ColumnTypeEvidence
     /// <summary>Whether any value is a sentence, or has several lines.</summary>
     public bool HasFreeText { get; private set; }
 
-    public void Add(ReadOnlySpan<char> cell, TableFile file, MissingWords missing)
+    public void Add(ReadOnlySpan<char> cell, bool isQuoted, TableFile file, MissingWords missing)
     {
+        if (CsvText.NeedsGuard(cell))
+        {
+            var isGuarded = isQuoted && CsvText.RemoveGuard(cell).Length < cell.Length;
+            _hasGuards |= isGuarded;
+            HasBareFormulas |= !isGuarded;
+        }
+
         cell = cell.Trim();
         if (cell.IsEmpty || missing.IsCustomMarker(cell))
             return;
         if (MissingWords.IsDefaultMarker(cell))
         {
             Words++;
+            HasNa |= cell is MissingWords.Na;
             if (KeptWord is null && !missing.AmongTexts(cell))
                 KeptWord = cell.ToString();
             return;
         }
         Values++;
+        HasUnquoted |= !isQuoted;
+        HaveTwoLetters &= cell.Length == 2;
+        AreAbbreviations =
+            AreAbbreviations
+            && cell.Length <= LongestAbbreviation
+            && !cell.ContainsAnyExceptInRange('A', 'Z');
         _lists += TensorText.LooksLikeList(cell) ? 1 : 0;
         HasSpans = HasSpans || SpanText.Parse(cell) is [_, ..];
         AddWord(cell);
@@ -196,19 +239,26 @@ internal sealed class ColumnTypeEvidence
         var shape = point.IsNumber ? point : comma;
         if (shape.HasLeadingZeros)
             LeadingZeros ??= CellPlace.Of(file, cell);
+        if (TrailingZero is null && NumberText.HasTrailingZero(cell))
+            TrailingZero = CellPlace.Of(file, cell);
+        if (Largest <= 1 || shape.Digits > _mostDigits)
+        {
+            _mostDigits = Math.Max(_mostDigits, shape.Digits);
+            Largest = double.MaxNumber(
+                Largest,
+                Math.Abs(
+                    NumberText.ValueOf(cell, point.IsNumber ? NumberText.Point : NumberText.Comma)
+                )
+            );
+        }
         if (NumberText.HasSign(cell))
             AddSigned(cell, file);
         if (number.Sign is { } sign)
         {
             Signed++;
             Sign ??= sign;
-            FirstSigned ??= CellPlace.Of(file, cell);
-            if (sign != Sign)
+            if (sign != Sign && !UnitConversion.AreSame(sign, Sign))
                 OtherSign ??= CellPlace.Of(file, cell);
-        }
-        else
-        {
-            FirstUnsigned ??= CellPlace.Of(file, cell);
         }
         if (CountsUp || shape.Digits >= DigitsOfLong)
             AddWhole(cell, shape);
@@ -287,13 +337,8 @@ internal sealed class ColumnTypeEvidence
             return;
         Measured++;
         _measures ??= new ColumnTypeEvidence { _unit = unit.ToString() };
-        if (OtherUnit is not null)
-            return;
-        if (!UnitText.AreSame(unit, _measures._unit))
-        {
-            OtherUnit = CellPlace.Of(file, cell);
-            return;
-        }
+        if (!UnitConversion.AreSame(unit, _measures._unit))
+            OtherUnit ??= CellPlace.Of(file, cell);
         _measures.Values++;
         _measures.AddWord(part);
         _measures.AddNumber(part, number, file);
@@ -303,6 +348,8 @@ internal sealed class ColumnTypeEvidence
     {
         Dates++;
         Offsets.Add(date);
+        if (date.ShortYear is { } year && !_shortYears.ContainsKey(year))
+            _shortYears[year] = CellPlace.Of(file, cell);
         if (date.MonthFirst is null)
             OnlyDayFirst ??= CellPlace.Of(file, cell);
         else if (date.DayFirst is null)

@@ -14,7 +14,7 @@ namespace OrleansMl.Data.Datasets.Tables;
 internal static class FileFormats
 {
     /// <summary>The number of bytes needed for detection.</summary>
-    private const int DetectionBytes = 512;
+    private const int DetectionBytes = 4_096;
 
     /// <summary><c>idx</c>, <c>parquet</c>, <c>xlsx</c>, <c>json</c>, <c>conll</c>, <c>svmlight</c>, else <c>csv</c>.</summary>
     /// <exception cref="InvalidInputException">The file has a known but unsupported format; the message names it and a remedy.</exception>
@@ -23,7 +23,7 @@ internal static class FileFormats
         var first = Begin(file);
         if (first.Length >= 4 && IdxFile.IsMagic(first.AsSpan(0, 4)))
             return "idx";
-        if (first.AsSpan().StartsWith("PAR1"u8))
+        if (IsParquet(file, first))
             return "parquet";
         if (IsWorkbook(file, first))
             return "xlsx";
@@ -55,7 +55,7 @@ internal static class FileFormats
             throw new InvalidInputException(
                 $"{file.Name}: the sheet option applies only to Excel workbooks. Omit it for this file."
             );
-        if (first.AsSpan().StartsWith("PAR1"u8))
+        if (IsParquet(file, first))
             return new ParquetTable(file, limits);
         if (IsConll(file))
             return new ConllTable(file, options, limits);
@@ -63,6 +63,9 @@ internal static class FileFormats
             return new SvmLightTable(file, options, limits);
         return OtherFormats.IsJson(first) ? new JsonTable(file, options, limits) : null;
     }
+
+    private static bool IsParquet(DatasetSourceFile file, ReadOnlySpan<byte> first) =>
+        first.StartsWith("PAR1"u8) || ParquetLibrary.HasEncryptedFooter(file.Path, first);
 
     private static bool IsWorkbook(DatasetSourceFile file, ReadOnlySpan<byte> first) =>
         first.StartsWith("PK\u0003\u0004"u8) && OfficeFiles.IsWorkbook(file.Path);

@@ -9,6 +9,9 @@ internal interface IForeignTable
     /// <summary>Notes for the user about choices made and content skipped.</summary>
     IEnumerable<string> Notes { get; }
 
+    /// <inheritdoc cref="IRowSource.SkippedColumns"/>
+    IEnumerable<string> SkippedColumns => [];
+
     /// <summary>Returns whether the format itself says that a column holds lists of numbers.</summary>
     bool HoldsTensors(string column) => false;
 

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Parsing;
 using OrleansMl.Data.Datasets.Tables.Cells;
 using static System.FormattableString;
@@ -61,6 +62,10 @@ internal static class LayoutFinder
         var finder = new HeaderFinder(records);
         finder.Find(options, expected);
         var names = Names(file.Name, records, finder, options);
+        if (foreign is null && separator == ',')
+            names = Array.ConvertAll(names, name =>
+                name is null ? null : CsvText.RemoveGuard(name).ToString()
+            );
         return new TableLayout
         {
             Text = form,

@@ -2,6 +2,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Data.Datasets.Parquet;
 using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
@@ -13,14 +15,15 @@ namespace OrleansMl.Data.Datasets.Tables;
 internal sealed class OpenTable : ITable
 {
     private readonly TextTable _table;
+    private readonly TableRequest _request;
     private readonly DataOptions _limits;
     private readonly bool _isVerbatim;
     private readonly bool _keepsSpaces;
     private readonly List<string> _columnNotes = [];
-    private readonly List<string> _warnings = [];
 
     public OpenTable(TableRequest request, DataOptions limits)
     {
+        _request = request;
         _limits = limits;
         _isVerbatim = request.IsVerbatim;
         _keepsSpaces = request.KeepsSpaces;
@@ -39,19 +42,19 @@ internal sealed class OpenTable : ITable
         foreach (var (c, name) in _table.Names.Index())
         {
             var reading = Guess(name, c);
+            if (expected.Contains(name))
+                reading = InTrainedUnit(reading, c);
             var column = new DatasetColumn { Name = name, Kind = reading.Kind };
             schema.Add(_table.GetEvidence(c).AreLists ? TensorColumns.Unmeasured(column) : column);
             if (reading is { Kind: not ColumnKind.Text, Note: { } note } && expected.Contains(name))
                 _columnNotes.Add($"column '{name}': {note}");
-            if (expected.Contains(name) && FindUnitWarning(request, name, c) is { } warning)
-                _warnings.Add(warning);
         }
         Schema = schema;
     }
 
     public IReadOnlyList<DatasetColumn> Schema { get; }
 
-    public IReadOnlyList<string> Reading => [.. _warnings, .. _table.Notes(), .. _columnNotes];
+    public IReadOnlyList<string> Reading => [.. _table.Notes(), .. _columnNotes];
 
     public IEnumerable<TableBatch> Read(
         IReadOnlyList<TableColumn> columns,
@@ -61,6 +64,7 @@ internal sealed class OpenTable : ITable
         var (file, all) = _table.Open(0);
         using var closed = file;
         var places = columns.Select(c => all[Find(file.Name, c.Name)]).ToArray();
+        var hasGuards = columns.Select(c => HasGuards(Find(file.Name, c.Name))).ToArray();
         var pool = new TextPool();
         var cells = columns.Select(c => Reader(file.Name, c, pool)).ToArray();
         DatasetColumn[] schema =
@@ -90,7 +94,10 @@ internal sealed class OpenTable : ITable
                     var cell = file[places[c]];
                     letters += cell.Length;
                     if (cells[c] is not { } reader)
-                        buffer.Columns[c].Texts![rows] = pool.Get(cell, _isVerbatim);
+                        buffer.Columns[c].Texts![rows] = pool.Get(
+                            hasGuards[c] ? CsvText.RemoveGuard(cell) : cell,
+                            _isVerbatim
+                        );
                     else if (!reader.TryStore(file, places[c], buffer.Columns[c], rows))
                         unread.Add(
                             new UnreadCell(
@@ -119,27 +126,28 @@ internal sealed class OpenTable : ITable
             IsVerbatim = request.IsVerbatim && layout.HasRecords,
         };
 
-    private string? FindUnitWarning(TableRequest request, string name, int column)
-    {
-        var trained = request.TrainingColumns.FirstOrDefault(known => known.Name == name);
-        if (trained is not (null or { Kind: ColumnKind.Number or ColumnKind.Integer }))
-            return null;
+    private ColumnReading InTrainedUnit(ColumnReading reading, int column) =>
+        FindTrained(column) is { } trained
+            ? new ExpectedUnit(_table, trained, "the training data")
+            {
+                IsTyped = _table.Layout.Foreign is ParquetTable,
+            }.Apply(reading, column)
+            : reading;
 
-        var evidence = _table.GetEvidence(column);
-        // Parquet numbers cannot carry a unit, so its absence says nothing about their scale.
-        if (
-            trained?.Unit is not null
-            && UnitWarnings.FindOtherUnit(evidence, trained) is ""
-            && FileFormats.Of(request.File) == "parquet"
-        )
-            return null;
-        return UnitWarnings.Find(
-            name,
-            evidence,
-            trained is { Unit: null } ? trained with { Unit = "" } : trained,
-            "the training data"
-        );
+    private DatasetColumn? FindTrained(int column) =>
+        _request.TrainingColumns.FirstOrDefault(known => known.Name == _table.Names[column]);
+
+    // If the training data had missing values and the model lacks the category, NA was one of them.
+    private bool? KnowsNa(int column)
+    {
+        var categories = _request.Categories?[_table.Names[column]] ?? [];
+        if (categories.Contains(MissingWords.Na))
+            return true;
+        return categories.Any() && FindTrained(column) is { Nullable: true } ? false : null;
     }
+
+    private bool HasGuards(int column) =>
+        _request.Format is null && _table.MayHaveGuards && _table.GetEvidence(column).HasGuards;
 
     // Defer ambiguity errors until the column is actually read.
     private ColumnReading Guess(string name, int column)
@@ -162,8 +170,11 @@ internal sealed class OpenTable : ITable
             throw new InvalidInputException(
                 $"{file}, column '{column.Name}': kind {kind} is not supported for text files."
             );
-        var reading = _table.Decisions.Decide(column.Name, Find(file, column.Name), kind) with
+        var place = Find(file, column.Name);
+        var reading = InTrainedUnit(_table.Decisions.Decide(column.Name, place, kind), place) with
         {
+            KeepsNa = _table.KeepsNa(place, KnowsNa(place)),
+            RemovesGuards = HasGuards(place),
             IsExact = _isVerbatim,
             KeepsSpaces = _keepsSpaces && !_table.IsPadded,
             AcceptsBooleans = true,

@@ -1,10 +1,11 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
 /// <summary>Identifies unsupported file formats and explains how to convert them.</summary>
-internal static class OtherFormats
+internal static partial class OtherFormats
 {
     private const string SaveAsCsv =
         "open it in the program that created it and save the table as CSV";
@@ -16,6 +17,7 @@ internal static class OtherFormats
         ([.. "%PDF"u8], "a PDF document", "import its source table as CSV"),
         ([.. "SQLite format 3"u8], "an SQLite database", "export its table as CSV"),
         ([.. "ARROW1"u8], "an Arrow (Feather) file", "save it as Parquet or CSV"),
+        ([0xFF, 0xFF, 0xFF, 0xFF], "an Arrow stream", "save it as Parquet or CSV"),
         ([.. "ORC"u8], "an ORC file", "save it as Parquet or CSV"),
         ([.. "Obj\u0001"u8], "an Avro file", "save it as Parquet or CSV"),
         ([0x89, .. "HDF"u8], "an HDF5 file", "save its table as Parquet or CSV"),
@@ -51,20 +53,28 @@ internal static class OtherFormats
                 "convert the images to JPEG, PNG or WebP, and import their folder"
             );
         var text = Text(first);
+        if (
+            LeadingComments().Match(text) is { Success: true } comments
+            && IsJson(text[comments.Length..])
+        )
+            return (
+                "JSON after a comment",
+                "JSON has no comments, so remove the lines before the first record"
+            );
         return text.StartsWith('<') && IsMarkup(text)
             ? ("an HTML or XML document", "save its table as CSV")
             : null;
     }
 
     /// <summary>Detects a JSON object, or an array of objects, arrays or strings.</summary>
-    public static bool IsJson(ReadOnlySpan<byte> first)
-    {
+    public static bool IsJson(ReadOnlySpan<byte> first) =>
         // Also as UTF-16, which PowerShell writes.
-        var text = Text(first).Replace("\0", "", StringComparison.Ordinal);
-        return text is ['{' or '[', ..]
-            && text[1..].TrimStart() is [var next, ..]
-            && (text[0] == '{' ? next is '"' or '}' : next is '{' or '[' or ']' or '"');
-    }
+        IsJson(Text(first).Replace("\0", "", StringComparison.Ordinal));
+
+    private static bool IsJson(string text) =>
+        text is ['{' or '[', ..]
+        && text[1..].TrimStart() is [var next, ..]
+        && (text[0] == '{' ? next is '"' or '}' : next is '{' or '[' or ']' or '"');
 
     private static string Text(ReadOnlySpan<byte> first) =>
         Encoding
@@ -73,4 +83,11 @@ internal static class OtherFormats
 
     private static bool IsMarkup(string text) =>
         text.Length > 1 && (text[1] is '!' or '?' || text.Contains("</", StringComparison.Ordinal));
+
+    [GeneratedRegex(
+        @"^(?>((#|//|--)[^\n]*\n|/\*.*?\*/)\s*)+",
+        RegexOptions.ExplicitCapture | RegexOptions.Singleline,
+        Timeout.Infinite
+    )]
+    private static partial Regex LeadingComments();
 }

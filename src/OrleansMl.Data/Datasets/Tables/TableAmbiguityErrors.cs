@@ -19,9 +19,10 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
         );
     }
 
-    public Exception Date(string column, CellPlace cell)
+    public Exception Date(string column, CellPlace cell, int lastYear)
     {
         _ = DateText.TryRead(cell.Text, out var date);
+        date = date.Until(lastYear);
         var day = Day(date.DayFirst);
         var month = Day(date.MonthFirst);
         return CreateError(
@@ -30,6 +31,13 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
             )
         );
     }
+
+    public Exception Century(string column, CellPlace cell, int year, int thisYear) =>
+        CreateError(
+            Invariant(
+                $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: its year could be {year - 100} or {year}. Set last-year to the latest year that the file can mean: last-year={thisYear} for past dates, or last-year={year} if it means {year}."
+            )
+        );
 
     public Exception Orders(string column, CellPlace day, CellPlace month) =>
         CreateError(
@@ -77,6 +85,6 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
             .UnixEpoch.AddTicks((microseconds ?? 0) * TimeSpan.TicksPerMicrosecond)
             .ToString("d MMMM yyyy", System.Globalization.CultureInfo.InvariantCulture);
 
-    private Exception CreateError(string question) =>
+    public Exception CreateError(string question) =>
         isWhole ? new InvalidInputException(question) : new ReadAgainException(question);
 }

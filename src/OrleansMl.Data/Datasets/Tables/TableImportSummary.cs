@@ -44,7 +44,6 @@ internal sealed class TableImportSummary(
         [
             string.Join("; ", File()),
             .. columns.Count > 0 ? [string.Join("; ", columns)] : Array.Empty<string>(),
-            .. LostCodes(kept).Take(MaxNotes),
             .. RoundedNumbers(kept),
             .. Notes(kept).Take(MaxNotes),
         ];
@@ -95,19 +94,6 @@ internal sealed class TableImportSummary(
             _ => "text",
         };
 
-    private IEnumerable<string> LostCodes(List<int> kept)
-    {
-        foreach (var c in kept)
-        {
-            if (cells[c].LostCode is not { } code)
-                continue;
-
-            var lost =
-                code[0] == '+' ? "the plus signs of phone numbers" : $"leading zeros ({code})";
-            yield return $"warning: the new rows lost {lost} in '{table.Names[c]}', because the dataset's column holds numbers; to keep them, import all rows again (sync --full) with --column {table.Names[c]}=text";
-        }
-    }
-
     private IEnumerable<string> RoundedNumbers(List<int> kept)
     {
         var rounded = kept.FindAll(c => cells[c].RoundedNumber is not null);
@@ -137,6 +123,8 @@ internal sealed class TableImportSummary(
                 yield return Invariant(
                     $"column {c + 1} has no header and was named '{table.Names[c]}'"
                 );
+        foreach (var c in kept.Where(c => readings[c].RemovesGuards))
+            yield return $"the apostrophes that escape spreadsheet formulas in '{table.Names[c]}' were removed (set format=csv to keep them)";
         foreach (var c in kept.Where(c => cells[c].Spaced > 0))
             yield return $"'{table.Names[c]}' has leading or trailing spaces inside quotes {FormatOccurrences(cells[c].Spaced)} ('{cells[c].SpacedText}'); they are kept, but categories and keys ignore them";
         foreach (var c in kept.Where(c => !table.IsPadded && cells[c].Trimmed.Count > 0))
@@ -147,7 +135,14 @@ internal sealed class TableImportSummary(
         foreach (var c in kept.Where(c => readings[c].Kind == ColumnKind.Text))
             if (cells[c].MissingText is { } word)
                 yield return $"'{word}' in '{table.Names[c]}' was treated as missing {FormatOccurrences(cells[c].MissingTexts)} (set keep-words=true to keep it as text)";
-            else if (table.GetEvidence(c).KeptWord is { } value)
+            else if (
+                (
+                    readings[c].KeepsNa && table.GetEvidence(c).HasNa
+                        ? MissingWords.Na
+                        : table.GetEvidence(c).KeptWord
+                ) is
+                { } value
+            )
                 yield return $"'{value}' in '{table.Names[c]}' was kept as text (set missing='{value}' to treat it as missing)";
     }
 

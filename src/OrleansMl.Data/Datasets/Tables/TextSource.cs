@@ -13,8 +13,6 @@ namespace OrleansMl.Data.Datasets.Tables;
 /// </summary>
 internal sealed class TextSource : IRowSource
 {
-    private const int MaxUnitWarnings = 10;
-
     private readonly DatasetImportRequest _request;
     private readonly DataOptions _options;
     private readonly byte?[] _splits;
@@ -57,7 +55,7 @@ internal sealed class TextSource : IRowSource
         // Joining an accent with its letter, or removing a space, would shift the offsets of spans.
         var hasSpans = _table.Names.Any(_table.HoldsSpans);
         var readings = _table
-            .Names.Select((name, c) => WithSpelling(Decide(name, c), c, hasSpans))
+            .Names.Select((name, c) => WithSpelling(InStoredUnit(Decide(name, c), c), c, hasSpans))
             .ToArray();
         _kept = [.. Enumerable.Range(0, readings.Length).Where(c => !readings[c].IsLeftOut)];
 
@@ -100,31 +98,17 @@ internal sealed class TextSource : IRowSource
 
     public bool ProvidesTestSplit => _splits.Contains(DatasetSplits.Test);
 
+    public IReadOnlyCollection<string> SkippedColumns => _table.SkippedColumns;
+
     public long BytesTotal { get; }
 
     public long BytesRead => _bytesBefore + (_file?.FilePosition ?? 0);
 
-    public IReadOnlyList<string> Reading =>
-        [.. _reading.ToSentences(), .. FindUnitWarnings().Take(MaxUnitWarnings)];
+    public IReadOnlyList<string> Reading => _reading.ToSentences();
 
     public TableOptions? Layout { get; }
 
     public string Decisions { get; }
-
-    public IReadOnlyDictionary<string, string>? Units
-    {
-        get
-        {
-            var units = new Dictionary<string, string>();
-            foreach (var (column, place) in Schema.Zip(_kept))
-            {
-                var stored = _request.AppendTo?.Schema.FirstOrDefault(c => c.Name == column.Name);
-                if (UnitWarnings.FindOtherUnit(_table.GetEvidence(place), stored) is { } unit)
-                    units[column.Name] = unit;
-            }
-            return units.Count > 0 ? units : null;
-        }
-    }
 
     public TableOptions Form
     {
@@ -137,12 +121,16 @@ internal sealed class TextSource : IRowSource
                 Encoding = _request.Table.Encoding ?? DatasetEncoding,
                 DecimalMark = mark,
                 DateOrder = order,
+                LastYear = _request.Table.LastYear ?? before?.LastYear,
                 Missing = _request.Table.Missing?.Union(before?.Missing ?? []).ToArray()
                     ?? before?.Missing,
                 KeepWords = _request.Table.KeepWords ?? before?.KeepWords,
             };
         }
     }
+
+    // The format csv takes every cell as it is written.
+    private bool MayHaveGuards => _request.Format is null && _table.MayHaveGuards;
 
     private string? DatasetEncoding =>
         _request.DatasetEncoding ?? _request.AppendTo?.Form?.Encoding;
@@ -177,6 +165,10 @@ internal sealed class TextSource : IRowSource
         if (!_table.IsWhole && _cells.Any(c => c.IsMostlyNumeric))
             throw new ReadAgainException(
                 "A column was first detected as text, but its values turned out to be numeric."
+            );
+        if (!_table.IsWhole && MayHaveGuards && _cells.Any(c => c.MisreadsGuards))
+            throw new ReadAgainException(
+                "The first rows did not show whether apostrophes escape formulas."
             );
     }
 
@@ -243,22 +235,19 @@ internal sealed class TextSource : IRowSource
             : null;
     }
 
-    private IEnumerable<string> FindUnitWarnings()
-    {
-        var parent = _request.AppendTo;
-        foreach (var (column, place) in Schema.Zip(_kept))
-        {
-            if (column.Kind is not (ColumnKind.Number or ColumnKind.Integer))
-                continue;
+    private ColumnReading InStoredUnit(ColumnReading reading, int column) =>
+        _request.AppendTo?.Schema.FirstOrDefault(known => known.Name == _table.Names[column])
+            is { } stored
+            ? new ExpectedUnit(_table, stored, "the existing rows").Apply(reading, column)
+            : reading;
 
-            var stored = parent?.Schema.FirstOrDefault(known => known.Name == column.Name);
-            var evidence = _table.GetEvidence(place);
-            if (
-                UnitWarnings.Find(column.Name, evidence, stored, "the existing rows") is { } warning
+    private bool HasStoredNa(string name) =>
+        _request
+            .AppendTo?.Statistics.SelectMany(split => split.Columns)
+            .Any(column =>
+                column.Column == name && column.Values.Any(count => count.Value == MissingWords.Na)
             )
-                yield return warning;
-        }
-    }
+            is true;
 
     // A row's label is its first string.
     private static (string? Label, long Line) Label(
@@ -279,6 +268,10 @@ internal sealed class TextSource : IRowSource
         return reading with
         {
             IsExact = isExact,
+            KeepsNa =
+                reading.Kind is ColumnKind.Text
+                && _table.KeepsNa(column, HasStoredNa(_table.Names[column]) ? true : null),
+            RemovesGuards = MayHaveGuards && _table.GetEvidence(column).HasGuards,
             KeepsSpaces = isExact && !_table.IsPadded,
             UtcOffset = _table.IsWhole ? null : _table.GetEvidence(column).Offsets.Only,
         };
@@ -295,7 +288,10 @@ internal sealed class TextSource : IRowSource
         if (DecideLists(name) is { } lists)
             return lists;
         if (_request.ColumnKinds.TryGetValue(name, out var requested))
-            return _table.Decisions.Decide(name, column, ColumnText.PathsAsText(requested));
+            return _table.Decisions.Decide(name, column, ColumnText.PathsAsText(requested)) with
+            {
+                IsDeclared = true,
+            };
         var known = _request.AppendTo?.Schema.FirstOrDefault(c =>
             c.Name == name && c.Kind is not ColumnKind.Image
         );
@@ -354,6 +350,17 @@ internal sealed class TextSource : IRowSource
             return new InvalidInputException(
                 $"{place}: expected a finite number, got '{text}'. Leave the field empty if the value is missing, or set the import option missing='{text}' to treat such values as missing."
             );
+        if (
+            kind is ColumnKind.Number or ColumnKind.Integer
+            && _cells[_kept[column]].LosesCode(cell)
+        )
+            return new InvalidInputException(
+                $"{place}: the column holds numbers, so '{text}' would lose its {(cell[0] == '+' ? "plus sign" : "zeros")}. If it is a code, import all rows again (sync --full) with 'column {name}=text'. If it is a number, set 'column {name}={kind.ToString().ToLowerInvariant()}'."
+            );
+        if (Schema[column].Unit is { } unit && HasOtherUnit(cell, unit))
+            return new InvalidInputException(
+                $"{place}: expected a number in {unit}, like the column's others, got '{text}'. Write all its values in one unit, or import all rows with 'column {name}=text'."
+            );
         if (_request.AppendTo is { } parent && !_request.ColumnKinds.ContainsKey(name))
         {
             var values = kind switch
@@ -375,6 +382,13 @@ internal sealed class TextSource : IRowSource
             $"{place}: the column is declared as {kind}, but contains the value '{text}'. Fix the value, treat it as missing with the import option missing='{text}', or set the column's kind to {fits}."
         );
     }
+
+    private static bool HasOtherUnit(ReadOnlySpan<char> cell, string unit) =>
+        NumberText.TryRead(cell, out var number)
+            ? number.Sign is null
+                ? unit == NumberText.Percent
+                : number.Sign != unit
+            : UnitText.TryPart(cell, out _, out var own) && !own.SequenceEqual(unit);
 
     private void CheckKinds()
     {

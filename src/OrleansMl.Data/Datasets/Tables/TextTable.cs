@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Normalization;
 using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Tables.Cells;
 using static System.FormattableString;
@@ -38,12 +39,15 @@ internal sealed class TextTable
         _limits = limits;
         IsWhole = isWhole;
         Missing = MissingWords.Of(options, before, limits);
-        _layouts =
-        [
-            .. files.Select(file =>
-                LayoutFinder.Find(file, WithEncoding(file, options, before), expected, limits)
-            ),
-        ];
+        _layouts = [.. files.Select(FindLayout)];
+        SkippedColumns = _layouts.SelectMany(l => l.Foreign?.SkippedColumns ?? []).ToHashSet();
+
+        // A column that only some files can provide would have false missing values for the others.
+        foreach (var (i, file) in files.Index())
+        {
+            if (_layouts[i].Names.OfType<string>().Any(SkippedColumns.Contains))
+                _layouts[i] = FindLayout(file with { SkippedColumns = SkippedColumns });
+        }
         if (adjust is not null)
             _layouts = [.. _layouts.Select(adjust)];
         _widest = ColumnUnion.FindWidest(
@@ -59,9 +63,16 @@ internal sealed class TextTable
             options,
             before,
             _layouts[0].Separator == NumberText.Comma,
-            IsWhole
+            IsWhole,
+            limits.Time.GetUtcNow().Year
         );
+
+        TableLayout FindLayout(DatasetSourceFile file) =>
+            LayoutFinder.Find(file, WithEncoding(file, options, before), expected, limits);
     }
+
+    /// <inheritdoc cref="IRowSource.SkippedColumns"/>
+    public IReadOnlyCollection<string> SkippedColumns { get; }
 
     /// <summary>Whether the evidence covers all rows.</summary>
     public bool IsWhole { get; private set; }
@@ -82,6 +93,38 @@ internal sealed class TextTable
     public TableLayout Layout => _layouts[0];
 
     public ColumnTypeEvidence GetEvidence(int column) => _evidence[column];
+
+    /// <summary>Whether the files could be our own CSV files, which escape formulas with an apostrophe.</summary>
+    public bool MayHaveGuards =>
+        Array.TrueForAll(_layouts, layout => layout is { Foreign: null, Separator: ',' });
+
+    /// <summary>Returns whether an unquoted NA in a text column is a value, such as Namibia, instead of a missing one.</summary>
+    /// <param name="isKnown">Whether the rows that the files must match have that value; null if they do not decide it.</param>
+    public bool KeepsNa(int column, bool? isKnown)
+    {
+        var evidence = _evidence[column];
+        // R quotes every string, so its unquoted NA is none.
+        if (
+            !Missing.IsNaOpen
+            || (QuotesMarkStrings && evidence is { Values: > 0, HasUnquoted: false })
+        )
+            return false;
+
+        if (isKnown is { } known)
+            return known;
+
+        // If the file marks the missing values of other columns with NA, only the column's name can say otherwise.
+        return evidence.AreAbbreviations
+            && (
+                ColumnHeaders.IsPlace(Names[column])
+                || (
+                    evidence is { Values: > 0, HaveTwoLetters: true }
+                    && !Array.Exists(_evidence, other =>
+                        other is { HasNa: true, AreAbbreviations: false }
+                    )
+                )
+            );
+    }
 
     /// <summary>Returns whether a column holds lists of spans in any file.</summary>
     public bool HoldsSpans(string name) =>
@@ -250,7 +293,7 @@ internal sealed class TextTable
                     file.IsIndented(places[c])
                     && (file.IsQuoted(places[c]) || NumberText.IsNumber(cell))
                 );
-            _evidence[c].Add(cell, file, Missing);
+            _evidence[c].Add(cell, file.IsQuoted(places[c]), file, Missing);
         }
     }
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
@@ -146,12 +147,25 @@ internal sealed class FrozenEmbeddings(
         return labeled;
     }
 
-    /// <summary>Reads an input's cells. The cell of a row without a label is null.</summary>
+    /// <summary>Reads an input's cells, followed by those of an update's open rows. The cell of a row without a label is null.</summary>
     private IEnumerable<(string? Cell, bool IsTrain)> ReadCells(InputPlan input, ModelPlan model) =>
-        from shard in job.ShardPaths
+        ReadCells(input, model, job.Dataset, job.ShardPaths)
+            .Concat(
+                job is TrainingJob { OpenRows: var (open, paths) }
+                    ? ReadCells(input, model, open, paths).Select(row => (row.Cell, false))
+                    : []
+            );
+
+    private IEnumerable<(string? Cell, bool IsTrain)> ReadCells(
+        InputPlan input,
+        ModelPlan model,
+        DatasetManifest dataset,
+        IReadOnlyList<string> shards
+    ) =>
+        from shard in shards
         from batch in reader.ReadShard(
             shard,
-            job.Dataset.Schema,
+            dataset.Schema,
             [input.Column, .. TableFiller.TargetColumns(model)]
         )
         from row in Enumerable.Range(0, batch.Rows)

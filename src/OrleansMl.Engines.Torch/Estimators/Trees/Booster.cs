@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
@@ -83,6 +84,13 @@ internal sealed unsafe class Booster : IDisposable
         return isFinished == 0;
     }
 
+    /// <summary>Adds a first iteration without splits. A model needs at least one to be stored.</summary>
+    public void AddConstant()
+    {
+        Change("min_gain_to_split=1e300");
+        TrainOneIteration();
+    }
+
     /// <summary>Changes the parameters for subsequent iterations.</summary>
     public void Change(string parameters) =>
         LightGbm.Check(LightGbm.LGBM_BoosterResetParameter(_handle, parameters));
@@ -127,15 +135,19 @@ internal sealed unsafe class Booster : IDisposable
     /// <summary>Serializes the first iterations in LightGBM's text format.</summary>
     public string Write(int iterations)
     {
-        // Asking for the length alone would format the whole model once more.
-        var text = GC.AllocateUninitializedArray<byte>(TypicalTextBytes);
+        // Asking for the length alone would format the whole model once more. A new array of this size would start a full collection.
+        var rented = ArrayPool<byte>.Shared.Rent(TypicalTextBytes);
+        var text = rented;
         var length = WriteTo(text, iterations);
         if (length > text.Length)
         {
             text = new byte[length];
             WriteTo(text, iterations);
         }
-        return Encoding.UTF8.GetString(text.AsSpan(0, (int)length - 1));
+
+        var model = Encoding.UTF8.GetString(text.AsSpan(0, (int)length - 1));
+        ArrayPool<byte>.Shared.Return(rented);
+        return model;
     }
 
     private double LossOn(int dataset)

@@ -32,6 +32,9 @@ internal sealed class FittedTrees(
                 .ToDictionary(pair => pair.Name, pair => pair.Trees),
         };
 
+    /// <summary>Each output's loss on the rows for early stopping, before this training's first round and after each.</summary>
+    public IReadOnlyList<IReadOnlyList<double>> ValidationCurves { get; init; } = [];
+
     /// <summary>The training rows.</summary>
     public SplitTable? TrainingRows { get; init; }
 

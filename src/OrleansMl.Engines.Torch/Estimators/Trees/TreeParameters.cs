@@ -40,6 +40,7 @@ internal static class TreeParameters
         Add("min_data_in_leaf", trees.MinDataInLeaf);
         Add("min_sum_hessian_in_leaf", trees.MinSumHessianInLeaf);
         Add("feature_fraction", trees.FeatureFraction);
+        Add("feature_fraction_bynode", trees.FeatureFractionBynode);
         Add("bagging_fraction", Share(trees, 2));
         Add("bagging_freq", trees.BaggingFraction < 1 ? 1 : 0);
         Add("lambda_l1", trees.LambdaL1);
@@ -48,6 +49,7 @@ internal static class TreeParameters
         Add("max_bin", trees.MaxBin);
         Add("cat_smooth", trees.CatSmooth);
         Add("min_data_per_group", trees.MinDataPerGroup);
+        Add("max_cat_to_onehot", trees.MaxCatToOnehot);
         if (trees.ExtraTrees)
             text.Append("extra_trees=true ");
         List<int> categories = [];
@@ -125,7 +127,10 @@ internal static class TreeParameters
     /// </summary>
     public static string? Drawn(TreesConfig trees, long seed, int iteration)
     {
-        if (trees is { FeatureFraction: 1, BaggingFraction: 1, ExtraTrees: false })
+        if (
+            trees is
+            { FeatureFraction: 1, FeatureFractionBynode: 1, BaggingFraction: 1, ExtraTrees: false }
+        )
             return null;
         var drawn = SplitMix64.For(seed, RandomPurpose.Trees, iteration).NextBelow(int.MaxValue);
         return string.Create(

@@ -24,10 +24,13 @@ internal sealed class TreeTrainer(
     /// <summary>For a smaller table, the garbage is not worth a collection.</summary>
     private const long MinCollectedBytes = 48L << 20;
 
+    private const double NegligibleGain = 3e-4;
+
     private readonly HeadPrediction?[] _trainingPredictions = new HeadPrediction?[
         plan.Model.Heads.Count
     ];
     private readonly int?[] _iterations = new int?[plan.Model.Heads.Count];
+    private readonly List<double>[] _curves = [.. plan.Model.Heads.Select(_ => new List<double>())];
     private SplitTable? _monitored;
 
     /// <summary>The iterations completed in this run, over all outputs.</summary>
@@ -102,6 +105,7 @@ internal sealed class TreeTrainer(
             // Out-of-fold means give other predictions than the served ones.
             TrainingRows = TargetEncoding.EncodedInputs(model).Count == 0 ? rows : null,
             TrainingPredictions = _trainingPredictions,
+            ValidationCurves = _curves,
         };
     }
 
@@ -174,14 +178,17 @@ internal sealed class TreeTrainer(
         var judged = validationRows is null ? null : validationLoss;
 
         // New trees must improve on the existing ones.
+        var initial = Judge(0);
         if (isNew && first > 0)
         {
-            state.Best = judged?.Invoke(0);
+            state.Best = initial;
             state.BestIterations = first;
         }
         var stop = validationRows is null ? null : plan.Model.Trees!.EarlyStoppingRounds;
         var count = first;
         var max = plan.RoundsByOutput?[index] ?? plan.Model.Trees!.NumIterations;
+        if (max + first == 0)
+            booster.AddConstant();
         while (
             count < max + GetInheritedIterations(index) && !(count - state.BestIterations >= stop)
         )
@@ -193,8 +200,8 @@ internal sealed class TreeTrainer(
             count++;
             Done++;
             if (
-                judged?.Invoke(count - first) is { } loss
-                && (state.Best is not { } best || loss < best)
+                Judge(count - first) is { } loss
+                && (state.Best is not { } best || loss < best - MinGain(initial))
             )
             {
                 state.Best = loss;
@@ -238,7 +245,20 @@ internal sealed class TreeTrainer(
         booster.Dispose();
         state.Heads[^1] = trees.WithFills(means, GetInheritedIterations(index));
         return Booster.Read(state.Heads[^1].Text);
+
+        double? Judge(int iterations)
+        {
+            if (judged is null)
+                return null;
+
+            _curves[index].Add(judged(iterations));
+            return _curves[index][^1];
+        }
     }
+
+    /// <summary>On rows without noise the loss falls for ever, so a comparison of shapes ignores gains that are negligible against a constant's loss.</summary>
+    private double MinGain(double? initial) =>
+        plan.TreeShapes.Count > 0 ? NegligibleGain * initial!.Value : 0;
 
     /// <summary>Bins rows for one output. Outputs share no bins, because a booster keeps reading the targets that it began with.</summary>
     private TreeRows Bin(SplitTable rows, int index, string parameters, TreeRows? reference)

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training;
 
 namespace OrleansMl.Engines.Torch.Increments.Rows;
 
@@ -16,8 +17,7 @@ internal sealed class HeldOutRows(
 {
     private const double Fraction = 0.2;
 
-    /// <summary>More rows would not change a decision, and their predictions are stored with the version.</summary>
-    private const int MaxRows = 20_000;
+    private const int MaxRows = JudgedPredictions.MaxRows;
 
     /// <summary>A split by time holds out at least this many rows if it has enough unseen ones, however small the last append was.</summary>
     private const int MinRows = 100;
@@ -25,7 +25,8 @@ internal sealed class HeldOutRows(
     /// <summary>Marks a part of an update's new rows.</summary>
     /// <param name="roles">The roles of all rows.</param>
     /// <param name="appended">The new rows without the old ones that the start version held out.</param>
-    public void MarkForUpdate(RowRoles[] roles, int appended)
+    /// <param name="mayHaveBeenOpen">Whether a version may have learned the rows of the training split while they were open.</param>
+    public void MarkForUpdate(RowRoles[] roles, int appended, bool mayHaveBeenOpen)
     {
         var newest = NewestFirst(roles);
         var heldOut = newest.FindAll(row => rows[row].Split != DatasetSplits.Train);
@@ -39,7 +40,7 @@ internal sealed class HeldOutRows(
             )
             && heldOut.Count > 0
             && heldOut.Count < newest.Count;
-        if (!keepsSplits)
+        if (!keepsSplits && !mayHaveBeenOpen)
             MarkNewest(
                 roles,
                 newest,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Engines.Torch.Increments.Rows;
 
-/// <summary>The rows that a run with a refit loads, in the dataset's order. Its tables have the same rows.</summary>
+/// <summary>The rows that a run with a refit loads, in the dataset's order, and then its open rows. Its tables have the same rows.</summary>
 /// <param name="Rows">The rows.</param>
 /// <param name="Roles">What each is used for.</param>
 /// <param name="Ages">Each row's number of newer rows.</param>
@@ -21,6 +21,12 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
     /// <summary>Whether the new rows lack a frequent class, so that they are a selection and not a sample of recent rows.</summary>
     public bool LacksClass { get; init; }
 
+    /// <summary>The weights of the open rows.</summary>
+    public IReadOnlyList<double> OpenWeights { get; init; } = [];
+
+    /// <summary>The periods that the open rows cover; 0 if there are none.</summary>
+    public double OpenPeriods { get; init; }
+
     public long[] Positions => Array.ConvertAll(Rows, row => row.Position);
 
     /// <summary>Returns the indices of the rows that have one of some roles.</summary>
@@ -32,6 +38,19 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
         Array.FindAll(With(RowRoles.New | old), row =>
             isServed || (Roles[row] & HeldOut) == RowRoles.None
         );
+
+    /// <summary>Returns the rows of a fit that the start version's correction has not learned, and that can therefore vote on it.</summary>
+    public int[] Voters(bool isServed) =>
+        Array.FindAll(Learned(isServed, RowRoles.Open), row =>
+            !Roles[row].HasFlag(RowRoles.Previewed)
+        );
+
+    /// <summary>Returns the number of predictions that some rows stand for. An implied class has a row for each class.</summary>
+    public double Count(int[] rows) => rows.Sum(row => Math.Min(1, WeightOf(row)));
+
+    /// <summary>Returns an open row's weight, and 1 for any other row.</summary>
+    public double WeightOf(int row) =>
+        row - (Rows.Length - OpenWeights.Count) is >= 0 and var open ? OpenWeights[open] : 1;
 
     /// <summary>Returns the weights that give some new and sampled rows the class proportions of the dataset. Their mean is 1.</summary>
     public double[] BalancingWeights(int[] rows)
@@ -56,7 +75,7 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
     }
 
     /// <summary>Returns the size of a batch in periods, up to 1.</summary>
-    public double PeriodsOf(int[] rows) => Math.Min(1, (double)rows.Length / PeriodRows);
+    public double PeriodsOf(int[] rows) => Math.Min(1, Count(rows) / PeriodRows);
 
     /// <summary>Returns the ages of some rows, counted from the newest of them.</summary>
     public double[] AgesOf(int[] rows)
@@ -68,6 +87,22 @@ internal sealed record RefitRows(ScannedRow[] Rows, RowRoles[] Roles, int[] Ages
     /// <summary>Returns those ages in periods.</summary>
     public double[] PeriodsAgo(int[] rows) =>
         Array.ConvertAll(AgesOf(rows), age => age / PeriodRows);
+
+    /// <summary>
+    /// Returns the periods by which some rows precede those that a fit's correction aims at. That is the newest row, except for the judged
+    /// fit of an update with open rows. It is scored on mature rows, so it aims at their time, and the open rows get negative values.
+    /// </summary>
+    public double[] PeriodsBeforeAim(int[] rows, bool isServed)
+    {
+        if (isServed || OpenPeriods == 0)
+            return PeriodsAgo(rows);
+
+        var newest = With(RowRoles.New | RowRoles.Recent | RowRoles.Sample).Min(row => Ages[row]);
+        var oldest = With(RowRoles.New).Select(row => Ages[row]).Append(newest).Max();
+        return Array.ConvertAll(rows, row =>
+            (double)(Ages[row] - Math.Clamp(Ages[row], newest, oldest)) / PeriodRows
+        );
+    }
 
     /// <summary>Returns the weights with which some new and sampled rows represent all rows alike. Their mean is 1.</summary>
     public double[] RepresentativeWeights(int[] rows)

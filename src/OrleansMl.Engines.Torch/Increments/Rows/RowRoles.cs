@@ -23,4 +23,10 @@ internal enum RowRoles : byte
 
     /// <summary>The row is an old test row that no version has learned, and measures forgetting.</summary>
     EarlierTest = 32,
+
+    /// <summary>The row is open: it is newer than the dataset's, its label is provisional, and only a correction learns it.</summary>
+    Open = 64,
+
+    /// <summary>The row is new or open, and from a time that the start version's correction has learned, so it cannot vote on that.</summary>
+    Previewed = 128,
 }

@@ -33,7 +33,7 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
     private const int MaxEarlierTestRows = 2_000;
 
     /// <summary>With fewer held-out new rows, the old test rows score an update too.</summary>
-    private const int MinTestRows = 5;
+    public const int MinTestRows = 5;
 
     private long[] _heldOutByTime = [];
 
@@ -60,7 +60,8 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
         _heldOutByTime = heldOutByTime;
         var byIsNew = reader.Blocks.ToLookup(HasNewRows);
         var scannedNew = reader.Scan(byIsNew[true], plan.Model);
-        var count = RequireRows(scannedNew.FindAll(IsNew)).Count;
+        var added = scannedNew.FindAll(IsNew);
+        var count = (plan.LearnsOpenRows ? added : RequireRows(added)).Count;
 
         List<RowBlock> old = [.. byIsNew[false]];
         var oldRows = old.Sum(block => (long)block.Rows) + scannedNew.Count - count;
@@ -88,7 +89,12 @@ internal sealed class RowSelector(BlockReader reader, TrainingJob job, TrainingP
         ];
         var ages = RowAges.Of(rows, ClassesIn(rows));
         var roles = rows.Select(row => IsNew(row) ? RowRoles.New : RowRoles.None).ToArray();
-        HeldOutOf(rows, ages).MarkForUpdate(roles, appended);
+        HeldOutOf(rows, ages)
+            .MarkForUpdate(
+                roles,
+                appended,
+                plan.Continuation!.Start.Seen?.IncludesOpenRows is true || plan.LearnsOpenRows
+            );
 
         var learnable = MarkOldRows(rows, ages, roles, recent, sample);
         var scannedOld = blocks.Sum(block => (long)block.Rows) + scannedNew.Count - count;

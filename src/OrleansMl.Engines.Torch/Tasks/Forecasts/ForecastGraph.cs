@@ -41,20 +41,24 @@ internal sealed class ForecastGraph(
             )
             .Aggregate(Add);
         var spread = At(HistoryFeatures.Spread);
+        Func<string, string> restoreEffect = value => value;
         if (effect is not null)
         {
             var block = HistoryFeatures.EffectsOf(_plan);
             var factor = graph.Node("Exp", [Multiply(Flat(effect), At(block + KnownEffects.Rate))]);
             var shift = Multiply(At(block + KnownEffects.Offset), Add(factor, graph.Double(-1)));
-            sum = Add(Multiply(factor, sum), shift);
+            restoreEffect = value => Add(Multiply(factor, value), shift);
             spread = Multiply(factor, spread);
         }
 
         var floor = At(HistoryFeatures.FloorOf(_plan));
-        var forecast = graph.Node("Max", [sum, floor], output: _output);
+        var forecast = graph.Node("Max", [restoreEffect(sum), floor], output: _output);
         var (lower, upper, note) = ForecastPlan.OutputsAfter(_output);
-        graph.Node("Max", [EndOf(each => each.Lower), floor], output: lower);
-        graph.Node("Max", [EndOf(each => each.Upper), floor], output: upper);
+        var ends = (Lower: EndOf(each => each.Lower), Upper: EndOf(each => each.Upper));
+        if (_plan.HasEmpiricalIntervals)
+            ends = PreferEmpirical(ends, forecast, restoreEffect);
+        graph.Node("Max", [ends.Lower, floor], output: lower);
+        graph.Node("Max", [ends.Upper, floor], output: upper);
         graph.Node(
             "Gather",
             [graph.Texts(HistoryFeatures.Notes), IndexAt(HistoryFeatures.Note)],
@@ -63,6 +67,27 @@ internal sealed class ForecastGraph(
 
         string EndOf(Func<Blend, double[]> distancesOf) =>
             Add(forecast, Multiply(ByBlend(each => ByStep(distancesOf(each))), spread));
+    }
+
+    /// <summary>Replaces the ends that the errors give in the rows that have an empirical interval, as the backtest does.</summary>
+    private (string Lower, string Upper) PreferEmpirical(
+        (string Lower, string Upper) ofErrors,
+        string forecast,
+        Func<string, string> restoreEffect
+    )
+    {
+        var positions = HistoryFeatures.IntervalOf(_plan);
+        var quantile = At(positions.Upper);
+        var widened = graph.Node("Max", [quantile, restoreEffect(quantile)]);
+        var surges = graph.Node(
+            "Greater",
+            [forecast, graph.Node("Max", [widened, At(positions.Surge)])]
+        );
+        var upper = graph.Node("Where", [surges, ofErrors.Upper, widened]);
+        return (
+            Choose(positions.IsSet, At(positions.Lower), ofErrors.Lower),
+            Choose(positions.IsSet, upper, ofErrors.Upper)
+        );
     }
 
     /// <summary>Writes <see cref="KnownEffects.Evaluate"/>, as one column.</summary>

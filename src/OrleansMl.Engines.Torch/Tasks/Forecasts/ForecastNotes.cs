@@ -53,7 +53,7 @@ internal static class ForecastNotes
         if (intermittent < tested)
             yield return $"The forecast is {Describe(combination.Regular)}.";
         if (intermittent > 0)
-            yield return $"In {intermittent:N0} of {tested:N0} series, over a third of the values are 0. Their forecast is the expected value, chosen by squared error: {Describe(combination.Intermittent)}. MASE would favor a forecast of 0; compare rmse instead.";
+            yield return $"In {intermittent:N0} of {tested:N0} series, over a third of the values are 0. Their forecast is the expected value, chosen by squared error: {Describe(combination.Intermittent)}. MASE would favor a forecast of 0, so rmse decides comparisons if most series are like this.";
 
         var regressed = plan.Regressors?.Select(term => plan.Known![term.Column].Input.Column)
             ?? [];

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 using OrleansMl.Core.Training.Tasks.Forecasts.Effects;
 using OrleansMl.Core.Training.Tasks.Forecasts.Methods;
 using OrleansMl.Engines.Torch.Datasets;
@@ -54,6 +55,7 @@ internal sealed record ForecastRows(
                     )
             );
 
+        MissingSteps.Check(forecast, table);
         var hasCovariates = plan.Model.Inputs.Count > 0;
         if (
             hasCovariates

@@ -22,6 +22,7 @@ internal sealed class FirstEvents
         _sequence = new(events.All.Length);
         var listedBy = new int[events.Items.Length];
         var countedBy = new int[events.Items.Length];
+        var rejectedBy = new int[events.Items.Length];
         for (var user = 1; user <= events.Users; user++)
         {
             var own = events.Of(user - 1);
@@ -29,12 +30,23 @@ internal sealed class FirstEvents
             {
                 if (each.IsInterest && each.Stage < from)
                     countedBy[each.Item] = user;
+                if (!events.HasRejections || each.Stage > through)
+                    continue;
+
+                rejectedBy[each.Item] = each.IsInterest ? 0 : user;
+                if (!each.IsInterest && each.Stage < from)
+                    countedBy[each.Item] = 0;
             }
 
             var start = _sequence.Count;
             foreach (ref var each in own)
             {
-                if (!each.IsInterest || each.Stage > through || listedBy[each.Item] == user)
+                if (
+                    !each.IsInterest
+                    || each.Stage > through
+                    || listedBy[each.Item] == user
+                    || rejectedBy[each.Item] == user
+                )
                     continue;
                 listedBy[each.Item] = user;
                 var isNew = countedBy[each.Item] != user;

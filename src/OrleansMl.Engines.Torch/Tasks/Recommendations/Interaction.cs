@@ -20,7 +20,7 @@ internal struct Interaction
     public int Position;
     public Stage Stage;
 
-    /// <summary>False if the row only shows that the user has seen the item.</summary>
+    /// <summary>False if the row does not meet the configuration's condition of interest.</summary>
     public bool IsInterest;
 
     /// <summary>Orders the events of one user. Of equal events, the one that is kept comes first.</summary>

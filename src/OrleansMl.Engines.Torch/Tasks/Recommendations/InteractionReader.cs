@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Training;
@@ -12,7 +13,7 @@ using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Engines.Torch.Tasks.Recommendations;
 
-/// <summary>Reads a dataset's events.</summary>
+/// <summary>Reads a dataset's events, with their times as the view of histories reads them.</summary>
 internal sealed class InteractionReader(
     AttemptContext context,
     IDatasetReader reader,
@@ -28,6 +29,7 @@ internal sealed class InteractionReader(
 
     private const int UserColumn = 0;
     private const int ItemColumn = 1;
+    private const int TimeColumn = 2;
 
     private readonly TrainingJob _job = context.Job;
     private readonly RecommendationPlan _plan = (RecommendationPlan)head.Task!;
@@ -75,20 +77,23 @@ internal sealed class InteractionReader(
         var count = 0;
         var position = -1;
         var incomplete = 0;
+        var time = _job.Dataset.Schema.FirstOrDefault(column => column.Name == _plan.Time);
+        var unitsPerSecond = time is null ? 1 : EventTimes.FindUnitsPerSecond(_job.Dataset, time);
+        var microsecondsPerUnit = (double)(TimeSpan.MicrosecondsPerSecond / unitsPerSecond);
         foreach (var (batch, version) in ReadBatches())
         {
             beat();
             var stage = version <= since ? Stage.Counted : Stage.Training;
             var items = batch.Columns[ItemColumn];
-            var times = _plan.Time is null ? null : batch.Columns[ItemColumn + 1];
+            var times = time is null ? null : EventTimes.ToDates(time, batch.Columns[TimeColumn]);
             for (var row = 0; row < batch.Rows; row++)
             {
                 position++;
-                var time = times?.NumberAt(row) ?? 0;
+                var at = (times?.NumberAt(row) ?? 0) / microsecondsPerUnit;
                 if (
                     HashOf(batch.Columns[UserColumn], row) is not { } user
                     || IsMissing(items, row)
-                    || !double.IsFinite(time)
+                    || !double.IsFinite(at)
                 )
                 {
                     incomplete += stage is Stage.Counted ? 0 : 1;
@@ -101,7 +106,7 @@ internal sealed class InteractionReader(
                 events[count++] = new()
                 {
                     User = user,
-                    Time = time,
+                    Time = at,
                     Item = item,
                     Order = (uint)new SplitMix64(user ^ _items[item].Hash).Next(),
                     Position = position,
@@ -113,6 +118,7 @@ internal sealed class InteractionReader(
         return new(events.AsMemory(0, count), [.. _items.Select(item => item.Id)], beat)
         {
             IncompleteRows = incomplete,
+            MicrosecondsPerUnit = microsecondsPerUnit,
         };
     }
 

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Tasks.Recommendations;
+
 namespace OrleansMl.Engines.Torch.Tasks.Recommendations;
 
 /// <summary>Events without duplicates, grouped by user and ordered by time.</summary>
@@ -44,6 +46,12 @@ internal sealed class Interactions
 
     /// <summary>The new rows without a user, an item or a time.</summary>
     public int IncompleteRows { get; init; }
+
+    /// <summary>The unit of the events' times, which is that of the dataset's column.</summary>
+    public double MicrosecondsPerUnit { get; init; }
+
+    /// <summary>Whether an event without interest rejects its item; see <see cref="Histories.FindRejected"/>.</summary>
+    public bool HasRejections { get; set; }
 
     public int Users => _starts.Count - 1;
 

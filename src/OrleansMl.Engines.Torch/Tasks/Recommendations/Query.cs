@@ -42,20 +42,30 @@ internal sealed record Query(Interactions Events, int User, int Start, int End, 
         return queries;
     }
 
-    /// <summary>Lists the earlier events of interest.</summary>
-    public List<(int Item, double Time)> ListHistory() =>
-        [
-            .. Events
-                .Of(User)[..Start]
-                .ToArray()
-                .Where(each => each.IsInterest)
-                .Select(each => (each.Item, each.Time)),
-        ];
+    /// <summary>Returns the earlier events of interest, and the items that the user has rejected.</summary>
+    public (List<(int Item, double Time)> Events, HashSet<int> Rejected) ReadHistory()
+    {
+        List<(int Item, double Time)> history = [];
+        List<(int Item, double Time)> all = [];
+        foreach (ref var each in Events.Of(User)[..Start])
+        {
+            if (each.IsInterest)
+                history.Add((each.Item, each.Time));
+            if (Events.HasRejections)
+                all.Add((each.Item, each.Time));
+        }
+        HashSet<int> rejected = [.. Histories.FindRejected(history, all)];
+        history.RemoveAll(each => rejected.Contains(each.Item));
+        return (history, rejected);
+    }
 
-    public IReadOnlyList<HistoryItem<int>> Summarize() =>
-        Histories.Summarize(CollectionsMarshal.AsSpan(ListHistory()), Comparer<int>.Default);
-
-    /// <summary>Returns the items of all earlier events.</summary>
-    public HashSet<int> ListSeen() =>
-        [.. Events.Of(User)[..Start].ToArray().Select(each => each.Item)];
+    /// <summary>Returns the distinct items of the history, and the rejected ones.</summary>
+    public (IReadOnlyList<HistoryItem<int>> Items, HashSet<int> Rejected) Summarize()
+    {
+        var (history, rejected) = ReadHistory();
+        return (
+            Histories.Summarize(CollectionsMarshal.AsSpan(history), Comparer<int>.Default),
+            rejected
+        );
+    }
 }

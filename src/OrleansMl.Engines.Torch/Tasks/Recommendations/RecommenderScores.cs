@@ -20,7 +20,6 @@ internal sealed class RecommenderScores(
 {
     private const string Split = "test";
     private static readonly RecommendationEvaluator Evaluator = new();
-    private static readonly HashSet<int> Nothing = [];
 
     private readonly string[] _ids = recommender.Terms.Counts.Items;
     private readonly (UnitScores Model, UnitScores Baseline) _all = (
@@ -37,12 +36,13 @@ internal sealed class RecommenderScores(
 
     public void Add(Query query)
     {
-        recommender.Terms.SetHistory(query.Summarize());
-        var seen = query.ListSeen();
+        var (history, rejected) = query.Summarize();
+        recommender.Terms.SetHistory(history);
+        HashSet<int> seen = [.. rejected, .. history.Select(each => each.Item)];
         var wanted = query.Wanted;
         var unseen = recommender.Recommend(seen);
-        var list = repeats ? recommender.Recommend(Nothing) : unseen;
-        Score(_all, query, wanted, list, repeats ? Nothing : seen);
+        var list = repeats ? recommender.Recommend(rejected) : unseen;
+        Score(_all, query, wanted, list, repeats ? rejected : seen);
         Score(_new, query, Array.FindAll(wanted, each => !seen.Contains(each.Item)), unseen, seen);
 
         _listed.UnionWith(list.Select(each => each.Item));

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
@@ -99,14 +100,25 @@ internal sealed class RecommenderTrainer(
     {
         var events = new InteractionReader(context, reader, _head, Beat).ReadAll();
         var timeline = new Timeline(events);
+        RequirePastTimes(events, timeline);
         timeline.Split();
+        var repeats = _plan.Repeats ?? timeline.RepeatRate >= MinRepeatRate;
+
+        // The previous release cannot load a model that has this setting.
+        bool? hasRejections =
+            _plan.Interest is { } interest
+            && context.Job.DefaultsRevision is DefaultsRevisions.Current
+                ? OtherEvents.AreRejections(events, interest, _dataset)
+                : null;
+        events.HasRejections = _plan.Interest is not null && (hasRejections ?? !repeats);
         var counter = new ItemCounter(events, timeline.HalfLife, Beat);
         Advance();
 
         var fit = new RecommenderFit
         {
             Weights = FitWeights(events, counter, timeline),
-            Repeats = _plan.Repeats ?? timeline.RepeatRate >= MinRepeatRate,
+            Repeats = repeats,
+            HasRejections = hasRejections,
             HalfLife = timeline.HalfLife,
             Now = timeline.Now,
             Rows = _dataset.Rows,
@@ -130,7 +142,27 @@ internal sealed class RecommenderTrainer(
             _notes.Add(
                 $"{100 * timeline.RepeatRate:0.#}% of the events are repeats, so lists {(fit.Repeats ? "allow repeats" : "leave out the user's own items")}. To change that, set 'repeats'."
             );
+        if (_plan.Interest is not null)
+            _notes.Add(
+                events.HasRejections
+                    ? "An event without interest rejects its item: lists leave it out until the user shows interest again."
+                    : "Events without interest often come before or after interest in the same item, so they do not hide it."
+            );
         DescribeRows(events, timeline);
+    }
+
+    // Without a topic, the view has only past events, so every user would get the popular items.
+    private void RequirePastTimes(Interactions events, Timeline timeline)
+    {
+        if (
+            _plan is { Time: { } column, History: not null }
+            && timeline.Median * events.MicrosecondsPerUnit is { } median
+            && median > DatasetDates.Of(context.Time.GetUtcNow().UtcDateTime.AddDays(1))
+            && context.Job.ParseConfig().Outputs[0].Topic is null
+        )
+            throw new InvalidInputException(
+                $"time: expected past events, but half of '{column}' is at {DatasetDates.Format((long)median)} or later, so no user would have a history. Use a column of dates or Unix times, or remove 'time' if the events have no order."
+            );
     }
 
     // This and the next are methods of their own, so that their counts are garbage before the next are made.
@@ -177,6 +209,10 @@ internal sealed class RecommenderTrainer(
         var obstacle =
             earlier.ErasedAt != _dataset.ErasedAt || earlier.Rows + added != _dataset.Rows
                 ? "earlier rows were removed or rewritten"
+            : _plan.Interest is not null
+            && earlier.HasRejections is null
+            && context.Job.DefaultsRevision is DefaultsRevisions.Current
+                ? "the earlier version has not measured what the events without interest mean"
             : earlier.HalfLife == 0 ? "the earlier events have no order in time"
             : _dataset.Rows > MaxGrowth * earlier.FittedRows
                 ? "the dataset has doubled since the weights were fitted"
@@ -201,6 +237,7 @@ internal sealed class RecommenderTrainer(
             Now = timeline.Now,
             Rows = _dataset.Rows,
         };
+        events.HasRejections = _plan.Interest is not null && (fit.HasRejections ?? !fit.Repeats);
         var counter = new ItemCounter(events, fit.HalfLife, Beat);
         counts = counts.Reindex(events.Items);
         Advance();
@@ -256,8 +293,8 @@ internal sealed class RecommenderTrainer(
                 .Take(GoldenQueries)
                 .Select(query =>
                     query
-                        .ListHistory()
-                        .Select(each => (query.Events.Items[each.Item], each.Time))
+                        .ReadHistory()
+                        .Events.Select(each => (query.Events.Items[each.Item], each.Time))
                         .ToArray()
                 ),
         ];

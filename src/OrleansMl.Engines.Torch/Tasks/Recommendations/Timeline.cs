@@ -35,6 +35,9 @@ internal sealed class Timeline
     /// <summary>The fraction of the new events of interest whose user has taken the item before.</summary>
     public double RepeatRate { get; private set; }
 
+    /// <summary>The middle time of the new events of interest, before any split.</summary>
+    public double? Median => _times.Length == 0 ? null : _times[_times.Length / 2];
+
     /// <summary>The time that the validation events span; 0 if the events have no order.</summary>
     public double HalfLife { get; private set; }
 
@@ -56,7 +59,7 @@ internal sealed class Timeline
     {
         if (_times.Length == 0)
             throw new InvalidInputException(
-                "A recommender needs at least one row with a user, an item and a time that counts as interest, but the dataset has none."
+                "A recommender needs at least one row with a user, an item and a time that counts as interest, but the dataset has none. A time is a date, a Unix time or a step number."
             );
 
         var isOrdered = _times[0] < _times[^1];

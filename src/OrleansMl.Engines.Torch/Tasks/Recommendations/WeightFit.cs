@@ -50,7 +50,7 @@ internal sealed class WeightFit
     /// <summary>Adds a query, unless the model knows none of its earlier or none of its wanted items.</summary>
     public void Add(Query query)
     {
-        _terms.SetHistory(query.Summarize());
+        _terms.SetHistory(query.Summarize().Items);
         var wanted = query.Wanted.Select(each => each.Item).Where(_terms.Counts.Knows).ToList();
         if (wanted.Count == 0 || _terms.OwnItems.Count == 0)
             return;

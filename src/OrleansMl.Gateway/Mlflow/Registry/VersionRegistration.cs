@@ -249,6 +249,7 @@ internal sealed class VersionRegistration(MlflowCall call)
                         ? original.Lineage.Bundle
                         : null,
                 Dataset = keepsDataset ? original.Lineage.Dataset : null,
+                OpenRows = keepsDataset ? original.Lineage.OpenRows : null,
                 Seen = keepsDataset ? original.Lineage.Seen : null,
             },
         };

@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Explanations;
+using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Operations;
@@ -61,11 +62,14 @@ internal static class ShapEndpoints
         var route = await services
             .GetRequiredService<InferenceService>()
             .RouteAsync(model, reference, context);
-        var signature = await services
-            .GetRequiredService<ModelSignatures>()
-            .GetAsync(route.Version, context.RequestAborted);
+        var signatures = services.GetRequiredService<ModelSignatures>();
+        var signature = await signatures.GetAsync(route.Version, context.RequestAborted);
+        var protection = await signatures.FindProtectionAsync(
+            route.Version,
+            context.RequestAborted
+        );
 
-        var (rows, count) = ReadRows(body, signature, context.Options.MaxInstances);
+        var (rows, count) = await ReadRowsAsync(body, route.Version, context);
         await services
             .GetRequiredService<RequestLimits>()
             .ChargeAsync(context, route, new InferenceRequest { Inputs = rows }, bytes: -1);
@@ -74,25 +78,29 @@ internal static class ShapEndpoints
             .ExplainAsync(
                 route.Version,
                 signature,
-                rows,
+                protection?.Apply(rows) ?? rows,
                 count,
                 body.Options ?? new ShapOptions(),
                 context.RequestAborted
             );
     }
 
-    /// <summary>Returns the instances followed by the background, and the number of instances.</summary>
-    private static (IReadOnlyList<InferenceTensor> Rows, int Count) ReadRows(
+    /// <summary>Returns the instances followed by the background, both with their features, and the number of instances.</summary>
+    private static async Task<(IReadOnlyList<InferenceTensor> Rows, int Count)> ReadRowsAsync(
         ShapBody body,
-        ModelSignature signature,
-        int maxRows
+        ModelVersionId version,
+        HttpContext context
     )
     {
+        var services = context.RequestServices;
+        var signatures = services.GetRequiredService<ModelSignatures>();
+        var signature = await signatures.OfCallersAsync(version, context.RequestAborted);
+        var protection = await signatures.FindProtectionAsync(version, context.RequestAborted);
         var memory = new TensorMemory();
         try
         {
-            var instances = Read(InstanceReader.Instances, body.Instances);
-            var background = Read("background", body.Background);
+            var instances = await ReadAsync(InstanceReader.Instances, body.Instances);
+            var background = await ReadAsync("background", body.Background);
             return (FeatureTable.Concat(instances, background), body.Instances.GetArrayLength());
         }
         finally
@@ -100,15 +108,28 @@ internal static class ShapEndpoints
             memory.Release();
         }
 
-        IReadOnlyList<InferenceTensor> Read(string key, JsonElement rows)
+        async Task<IReadOnlyList<InferenceTensor>> ReadAsync(string key, JsonElement rows)
         {
             if (rows.ValueKind is not JsonValueKind.Array)
                 throw new InvalidInputException($"{key}: expected an array of rows.");
 
             byte[] json = [.. "{\"instances\":"u8, .. JsonMarshal.GetRawUtf8Value(rows), .. "}"u8];
-            return InstanceReader
-                .Read(json, signature, maxRows, memory, new InstanceNames(key))
+            var inputs = InstanceReader
+                .Read(json, signature, context.Options.MaxInstances, memory, new InstanceNames(key))
                 .Inputs;
+            inputs = protection?.Apply(inputs) ?? inputs;
+            if (signature.Inputs.All(input => input.Feature is null))
+                return inputs;
+
+            var joined = await services
+                .GetRequiredService<IInputFeatures>()
+                .CompleteAsync(
+                    version,
+                    new InferenceRequest { Inputs = inputs },
+                    isJoined: false,
+                    context.RequestAborted
+                );
+            return joined.Request.Inputs;
         }
     }
 }

@@ -23,13 +23,12 @@ internal sealed class CsvRows : IRowFormat
         _signature = signature;
         _inputs = inputs;
         _hasIds = hasIds;
-        _predictionColumns = PredictionColumn.Of(signature);
-        if (isExplained)
-            _predictionColumns =
-            [
-                .. _predictionColumns,
-                .. PredictionColumn.OfExplanation(signature),
-            ];
+        _predictionColumns =
+        [
+            .. PredictionColumn.Of(signature),
+            .. PredictionColumn.OfClasses(signature),
+            .. isExplained ? PredictionColumn.OfExplanation(signature) : [],
+        ];
         _names = [.. inputs.Columns.Skip(inputs.Written).Select(column => column.Name)];
         var taken = _names.ToHashSet();
         string[] last = hasIds ? ["prediction_id", "prediction_row", Note] : [Note];
@@ -43,15 +42,6 @@ internal sealed class CsvRows : IRowFormat
     }
 
     public string ContentType => "text/csv; charset=utf-8";
-
-    /// <summary>Says what the probability columns mean, because their names are the same for binary and categorical outputs.</summary>
-    public IEnumerable<string> DescribeProbabilities() =>
-        from column in _predictionColumns.Zip(_names.Skip(_inputs.Columns.Count - _inputs.Written))
-        group column.Second by column.First.DescribeProbability(_signature) into names
-        where names.Key is not null
-        select names.Count() == 1
-            ? $"'{names.First()}' is the probability of {names.Key}"
-            : $"{names.Count()} columns, such as '{names.First()}', hold the probability of {names.Key}";
 
     public void WriteHead(IBufferWriter<byte> target)
     {

@@ -7,13 +7,11 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Tensors;
-using OrleansMl.Core.Validation;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
@@ -22,8 +20,6 @@ internal sealed class DatasetPredictions(
     IGrainFactory grains,
     InferenceService service,
     PredictionStream stream,
-    ModelSignatures signatures,
-    TrainingMissingWords trainingImports,
     ILocalArtifacts artifacts,
     IDatasetShards shards
 )
@@ -56,13 +52,6 @@ internal sealed class DatasetPredictions(
             QueryReading.Text(context.Request, "version") ?? "latest",
             context
         );
-        var callers = await signatures.OfCallersAsync(version, context.RequestAborted);
-        var training = await trainingImports.FindAsync(version, context.RequestAborted);
-        var warnings = RecordedUnits.CompareWithTraining(
-            dataset,
-            training.Columns,
-            TableInputs.Names(callers)
-        );
         var blocked = await BlockedRows.FindWarningAsync(
             grains,
             dataset.Id,
@@ -75,12 +64,7 @@ internal sealed class DatasetPredictions(
         );
         var table = new ScoredTable(
             RowSource.Of(dataset),
-            [
-                .. warnings
-                    .Prepend(blocked)
-                    .OfType<string>()
-                    .Select(warning => $"warning: {warning}"),
-            ],
+            blocked is null ? [] : [$"warning: {blocked}"],
             columns => ReadAsync(dataset, images, split, columns, context.RequestAborted)
         )
         {

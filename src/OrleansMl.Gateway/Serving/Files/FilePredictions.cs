@@ -47,6 +47,12 @@ internal sealed class FilePredictions(
             ],
             Inherited = training.Options,
             TrainingColumns = training.Columns,
+            Categories = callers
+                .Inputs.SelectMany(
+                    input => input.Values,
+                    (input, value) => (Column: input.Column ?? input.Name, Value: value)
+                )
+                .ToLookup(category => category.Column, category => category.Value),
             KeepsAllRows = true,
             // A stored version may not normalize its own inputs, although the import of a text file did.
             IsVerbatim =

@@ -9,9 +9,12 @@ using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
-/// <summary>A model output as a table column: a raw value, the most likely class, or that class's probability.</summary>
+/// <summary>A model output as a table column: a raw value, the most likely class, or a class's probability.</summary>
 internal sealed class PredictionColumn
 {
+    /// <summary>A model with more classes gets no column per class.</summary>
+    private const int MaxClassColumns = 100;
+
     private readonly string _output;
     private readonly IReadOnlyList<string> _labels;
     private readonly bool _isProbability;
@@ -37,22 +40,11 @@ internal sealed class PredictionColumn
     /// <summary>Whether the column shows an imported classifier's label, or that label's probability.</summary>
     private bool ShowsClass { get; init; }
 
+    /// <summary>The position of the class whose probability the column shows in every row.</summary>
+    private int? FixedClass { get; init; }
+
     /// <summary>Whether to take the last output of its name: an input named <c>value</c> or <c>base</c> has an earlier one.</summary>
     private bool TakesLast { get; init; }
-
-    /// <summary>Returns what the column is the probability of; null if it is not a probability.</summary>
-    public string? DescribeProbability(ModelSignature signature)
-    {
-        if (_isProbability)
-            return "each row's predicted class, not of one fixed class";
-
-        return
-            ModelOutputs.Find(signature, _output)
-                is { Kind: OutputKind.Binary, Value.Datatype: "BOOL" } binary
-            && binary.Name != _output
-            ? "true, even in rows where false is predicted"
-            : null;
-    }
 
     /// <summary>Returns a model's prediction columns.</summary>
     public static IReadOnlyList<PredictionColumn> Of(ModelSignature signature) =>
@@ -65,6 +57,25 @@ internal sealed class PredictionColumn
                 ),
             ]
             : OfOutputs(signature);
+
+    /// <summary>Returns a column for each class's probability, alike for binary and categorical outputs.</summary>
+    public static IEnumerable<PredictionColumn> OfClasses(ModelSignature signature) =>
+        from output in ModelOutputs.Describe(signature)
+        where
+            output
+                is { Probabilities: { } tensor, Value.Tag: null, Classes.Count: <= MaxClassColumns }
+            && tensor.Name != output.Name
+        let name = ModelOutputs.ProbabilityName(NameOf(output.Value, signature))
+        from label in output.Classes.Index()
+        select new PredictionColumn(
+            $"predicted_{name}_{label.Item}",
+            output.Probabilities!.Name,
+            labels: [],
+            isProbability: true
+        )
+        {
+            FixedClass = label.Index,
+        };
 
     /// <summary>The columns of an explanation: the explained class, its value for the row and for the baseline, and each input's contribution.</summary>
     public static IEnumerable<PredictionColumn> OfExplanation(ModelSignature signature)
@@ -172,6 +183,8 @@ internal sealed class PredictionColumn
         if (cursor.AtEnd)
             return "";
         var width = output.Tensor.Shape.Skip(1).Aggregate(1L, (product, d) => product * d);
+        if (FixedClass is { } index)
+            return Number(ProbabilityOf(index, ref cursor, width), output.Tensor.Datatype);
         if (width == 1)
             return Value(ref cursor, output.Tensor.Datatype);
         if (!_isProbability && _labels.Count != width)
@@ -196,6 +209,17 @@ internal sealed class PredictionColumn
             }
         }
         return _isProbability ? Number(highest, output.Tensor.Datatype) : _labels[best];
+    }
+
+    // A binary output has only the probability of its second class.
+    private static double ProbabilityOf(int index, ref TensorCursor cursor, long width)
+    {
+        if (width == 1)
+            return index == 1 ? cursor.NextNumber() : 1 - cursor.NextNumber();
+
+        for (var i = 0; i < index; i++)
+            cursor.NextNumber();
+        return cursor.NextNumber();
     }
 
     private static string Value(ref TensorCursor cursor, string datatype) =>

@@ -73,12 +73,11 @@ internal sealed class PredictionStream(
         else
             models.RecordUse(route);
 
+        table = table.Limit(rowInputs.MaxJoinedRows);
         var inputs = new TableInputs(rowInputs);
         IRowFormat format = WantsLines(context.Request)
             ? new JsonRows(rowInputs.Signature, inputs)
             : new CsvRows(rowInputs.Signature, inputs, isExplained: explain is not null, hasIds);
-        if (format is CsvRows csv)
-            table = table with { Reading = [.. table.Reading, .. csv.DescribeProbabilities()] };
 
         var features = rowInputs.Join is { } join
             ? await SummarizeAsync(join, table, aborted)

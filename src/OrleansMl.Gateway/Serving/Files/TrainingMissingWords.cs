@@ -22,12 +22,13 @@ internal sealed class TrainingMissingWords(
 {
     private const int MaxCached = 256;
 
-    /// <summary>Loaded models keep serving while the database is unavailable, so the lookup must not wait for it.</summary>
+    /// <summary>A caller should not wait for an unavailable database.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<ModelVersionId, TrainingImport> _cache = new();
 
-    /// <summary>Returns how the version's training data was read. If the lookup fails, the result has only a note that says so.</summary>
+    /// <summary>Returns how the version's training data was read.</summary>
+    /// <exception cref="UnavailableException">The lookup failed, so a file could be misread.</exception>
     public async Task<TrainingImport> FindAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
@@ -42,19 +43,11 @@ internal sealed class TrainingMissingWords(
                 .WaitAsync(Timeout, time, cancellationToken);
         }
         catch (Exception error)
-            when (error
-                    is TimeoutException
-                        or UnavailableException
-                        or OrleansException
-                        or ArtifactNotFoundException
-            )
+            when (error is TimeoutException or OrleansException or ArtifactNotFoundException)
         {
-            return new TrainingImport(
-                null,
-                [],
-                [
-                    "the import options of the training data could not be loaded. Check that this file uses the same units (such as %) as the training data. If the training data was imported with --missing or --keep-words, score the file again with the same options",
-                ]
+            throw new UnavailableException(
+                $"The units and import options of the training data of {version} could not be loaded, so the file could be misread. Try again, or send the rows as JSON.",
+                error
             );
         }
 
@@ -80,7 +73,12 @@ internal sealed class TrainingMissingWords(
             cancellationToken
         );
         var options = dataset?.Form is { } form
-            ? new TableOptions { Missing = form.Missing, KeepWords = form.KeepWords }
+            ? new TableOptions
+            {
+                Missing = form.Missing,
+                KeepWords = form.KeepWords,
+                LastYear = form.LastYear,
+            }
             : null;
         // A private dataset does not reveal its units, which is different from having none.
         var columns = dataset is { Policy: null } ? dataset.Schema : [];

@@ -27,6 +27,8 @@ internal static class ModelInferWriter
             {
                 StringParam = id.ToString(),
             };
+        if (response.IsUnstored)
+            message.Parameters["prediction_stored"] = new InferParameter { BoolParam = false };
         if (response.FeatureSnapshot is { } snapshot)
             message.Parameters["feature_snapshot"] = new InferParameter { Int64Param = snapshot };
         foreach (var tensor in response.Outputs)

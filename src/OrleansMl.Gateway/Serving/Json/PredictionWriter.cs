@@ -44,6 +44,8 @@ internal static class PredictionWriter
             notes.Clear();
             for (; note < unseen.Count && unseen[note].Row == row; note++)
                 notes.Add(unseen[note].DescribeUnseen());
+            if (response.IsUnstored)
+                notes.Add(InferenceResponse.UnstoredNote);
             predictions.Write(
                 writer,
                 row,

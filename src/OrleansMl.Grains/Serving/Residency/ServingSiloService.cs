@@ -28,7 +28,6 @@ internal sealed class ServingSiloService(
     ILocalSiloDetails details,
     ServingCounters counters,
     WarmSilos warm,
-    PendingPredictions pending,
     Lazy<PredictionLog> predictions,
     GrainRebalancer rebalancer
 ) : GrainService(id, silo, loggers), IServingSiloService
@@ -71,11 +70,15 @@ internal sealed class ServingSiloService(
         );
     }
 
-    public Task<int[]> CountPendingRowsAsync(
+    public async Task<int[]> CountPendingRowsAsync(
         string model,
         PredictionId[] ids,
         CancellationToken cancellationToken
-    ) => Task.FromResult(Array.ConvertAll(ids, id => pending.CountRows(model, id)));
+    )
+    {
+        await predictions.Value.StoreAsync(model, ids, cancellationToken);
+        return new int[ids.Length];
+    }
 
     public Task<string[]> StorePredictionsAsync(CancellationToken cancellationToken) =>
         Task.Run(() => predictions.Value.TryFlushAsync(cancellationToken), cancellationToken);

@@ -1,6 +1,8 @@
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Monitoring;
 
@@ -12,7 +14,7 @@ internal sealed record FeedbackContext(
     ServingPolicy Serving,
     TrafficPolicy Traffic,
     ModelTrafficState State,
-    int LatestVersion,
+    ModelSnapshot Versions,
     IFeedbackStore Feedback
 )
 {
@@ -33,15 +35,22 @@ internal sealed record FeedbackContext(
     {
         // Stopping continuous training must not break an application that reports by key.
         var retraining = Serving.Retraining;
-        outcomes = await rows.ResolveKeysAsync(Model, retraining, outcomes, cancellationToken);
+        (outcomes, var ambiguous) = await rows.ResolveKeysAsync(
+            Model,
+            Enumerable.Sequence(Versions.LatestVersion, 0, -1).FirstOrDefault(Versions.HasVersion),
+            retraining,
+            outcomes,
+            cancellationToken
+        );
         var valid = FeedbackRules.Check(
             outcomes,
             Traffic,
             State.Experiment,
-            LatestVersion,
+            Versions.LatestVersion,
             time.GetUtcNow(),
             CanaryTransitions.IsActive(State.Canary) ? State.Canary!.Step : null,
-            QualityPolicies.FeedbackPeriodOf(Serving)
+            QualityPolicies.FeedbackPeriodOf(Serving),
+            QualityPolicies.GroundTruthPeriodOf(Serving)
         );
         var (entries, groundTruth, late) = valid;
 
@@ -51,7 +60,7 @@ internal sealed record FeedbackContext(
             State.Canary,
             groundTruth,
             isRequired: outcomes.Any(outcome => outcome.Value is null),
-            LatestVersion,
+            Versions.LatestVersion,
             cancellationToken
         );
         if (valid.UnknownKeys > 0)
@@ -59,11 +68,21 @@ internal sealed record FeedbackContext(
             {
                 Unknown = (quality?.Unknown ?? 0) + valid.UnknownKeys,
             };
-        if (
-            retraining is { IsStopped: false }
-            && late + (quality?.Unknown ?? 0) is > 0 and var lost
-        )
-            await rows.CountUnknownAsync(Model, lost, cancellationToken);
+        ambiguous = Math.Min(ambiguous, quality?.Repeated ?? 0);
+        if (ambiguous > 0)
+            quality = quality! with
+            {
+                Ambiguous = ambiguous,
+                Warning = quality.Warning
+                    ?? $"Some reports count as repeated, although their key has been predicted again. {AmbiguousReports.Advice}",
+            };
+        if (retraining is { IsStopped: false })
+            await rows.CountAsync(
+                Model,
+                late + (quality?.Unknown ?? 0),
+                ambiguous,
+                cancellationToken
+            );
 
         var counted =
             entries.Count == 0 ? 0 : await Feedback.RecordAsync(Model, entries, cancellationToken);

@@ -68,7 +68,7 @@ internal sealed partial class ModelTrafficGrain
             );
 
         var model = await FindModelAsync(CancellationToken.None);
-        return new(Model, serving.Policy, policy, state, model.LatestVersion, feedback);
+        return new(Model, serving.Policy, policy, state, model, feedback);
     }
 
     private async Task EvaluateOutcomesAsync()

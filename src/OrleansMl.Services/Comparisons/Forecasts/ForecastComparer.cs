@@ -13,7 +13,7 @@ using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Comparisons.Forecasts;
 
-/// <summary>Compares forecasts by MASE, on windows that neither was fitted on.</summary>
+/// <summary>Compares forecasts on windows that neither was fitted on.</summary>
 public sealed class ForecastComparer(
     IGrainFactory grains,
     ForecastScorer scorer,

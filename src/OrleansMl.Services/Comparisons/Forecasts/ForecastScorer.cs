@@ -76,7 +76,7 @@ public sealed class ForecastScorer(
     )
     {
         var sides = await ReadSidesAsync(models, dataset, cancellationToken);
-        var reference = sides[^1];
+        var reference = WindowSelection.ChooseReference(sides, side => side.Plan);
         var selection = new WindowSelection(sides);
         var windows = await DedicatedThread.RunAsync(
             () => selection.Choose(split, reference.Plan.UsesSplitsOf(dataset)),
@@ -98,7 +98,7 @@ public sealed class ForecastScorer(
         List<string> warnings = [.. selection.Warn(windows)];
         var baseline = await DedicatedThread.RunAsync(truth.ScoreBaseline, cancellationToken);
         var own = await ScoreSideAsync(sides[0], columns.ByName);
-        var other = sides.Count > 1 ? await ScoreSideAsync(reference, columns.ByName) : own;
+        var other = sides.Count > 1 ? await ScoreSideAsync(sides[^1], columns.ByName) : own;
         int[] kept =
         [
             .. Enumerable
@@ -187,7 +187,12 @@ public sealed class ForecastScorer(
     )
     {
         await CheckAsync(models, dataset, cancellationToken);
-        var reference = await histories.GetPlanAsync(models[^1].Id, cancellationToken);
+        ForecastPlan[] plans =
+        [
+            await histories.GetPlanAsync(models[0].Id, cancellationToken),
+            await histories.GetPlanAsync(models[^1].Id, cancellationToken),
+        ];
+        var reference = WindowSelection.ChooseReference(plans, plan => plan);
         List<ForecastSide> sides = [];
         foreach (var model in models.DistinctBy(model => model.Id))
         {

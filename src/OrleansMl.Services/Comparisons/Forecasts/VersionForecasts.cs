@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Comparisons.Forecasts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Forecasts;

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparisons.Rows;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Services.Scoring;
 

@@ -41,7 +41,7 @@ internal sealed class ComparisonShards(
         var document = job.IsPromotion
             ? new PromoteDocument { Model = model, Split = job.Split }
             : new EvaluateDocument { Model = model, Split = job.Split };
-        var chosen = await ComparedRows.ChooseAsync(
+        var chosen = await ComparedRowsReader.ChooseAsync(
             grains,
             artifacts,
             models,

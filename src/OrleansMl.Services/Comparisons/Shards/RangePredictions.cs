@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Comparisons.Rows;
 using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Comparisons.Shards;

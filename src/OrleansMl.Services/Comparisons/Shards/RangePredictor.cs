@@ -1,8 +1,11 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Comparisons.Rows;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Prediction;
@@ -22,11 +25,13 @@ internal sealed class RangePredictor(
     IReadOnlyList<ProbabilisticLabels> weakLabels
 ) : IShardWorker<FileRange, RangePredictions>
 {
-    private const int BatchRows = 1_024;
+    private const int RowsPerCall = 1_024;
 
     private readonly bool[] _hasScored = new bool[sides.Count];
 
     public List<ComparedSide> Sides => sides;
+
+    public ComparedRows Chosen => chosen;
 
     public async Task<RangePredictions> RunAsync(
         FileRange shard,
@@ -47,8 +52,11 @@ internal sealed class RangePredictor(
             .. sides.SelectMany(side => side.Inputs.Columns).DistinctBy(column => column.Name),
         ];
         var offset = wanted[0];
-        using var batches = shards
-            .ReadRows(file.Path, read, shard.Skip + offset, wanted[^1] + 1 - offset)
+        using var batches = BatchRows
+            .Limit(
+                shards.ReadRows(file.Path, read, shard.Skip + offset, wanted[^1] + 1 - offset),
+                sides.Min(side => side.Inputs.MaxJoinedRows)
+            )
             .GetEnumerator();
         var next = 0;
         while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
@@ -124,7 +132,9 @@ internal sealed class RangePredictor(
     )
     {
         var scored = calls.OverlapAsync(
-            joined[0].Split(rows, BatchRows).SelectMany(part => joined[^1].Split(part, BatchRows)),
+            joined[0]
+                .Split(rows, RowsPerCall)
+                .SelectMany(part => joined[^1].Split(part, RowsPerCall)),
             part => PredictPartAsync(joined, position + offset, part, cancellationToken),
             () => Array.TrueForAll(_hasScored, hasScored => hasScored)
         );
@@ -157,11 +167,12 @@ internal sealed class RangePredictor(
                 continue;
 
             var rows = await joined[i].ReadAsync([.. byJudged[false]], cancellationToken);
+            var own = side.JudgedModel is { } judged ? calls.WithSession(judged) : calls;
             predicted.Add(
                 (
                     i,
-                    await calls.ScoreAsync(side.Model, rows, _hasScored[i], cancellationToken),
-                    false
+                    await own.ScoreAsync(side.Model, rows, _hasScored[i], cancellationToken),
+                    side.JudgedModel is not null
                 )
             );
         }

@@ -154,10 +154,22 @@ public sealed class SourceImport(
             )
                 (request, notes) = revision;
 
-            parent = request.AppendTo;
             if (request is not { Files: [], Rows: null })
                 result = await stages.ReadAsync(request, work, cancellationToken);
 
+            // Keys can be compared only as they are stored. The splits and statistics depend on the parent, so the rows are read again.
+            if (
+                content.ReplacementKey is { } key
+                && await revisions.ReplaceAsync(request, result!, key, cancellationToken)
+                    is { } replacement
+            )
+            {
+                (request, notes) = replacement;
+                result = await stages.ReadAsync(request, work, cancellationToken);
+            }
+
+            parent = request.AppendTo;
+            content.SkipColumns(result?.SkippedColumns ?? []);
             position = import.Options.Append ? null : content.GetPosition();
             tableVersion = content.TableVersion;
             notes =

@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Connections;
@@ -12,7 +14,7 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Services.Datasets.Sources;
 
 /// <summary>
-/// Prepares a sync whose source changed or removed files, or added columns. Rows that are still in the source stay where they are, and the
+/// Prepares a sync whose source changed or removed files, updated rows or added columns. Rows that are still in the source stay where they are, and the
 /// others are appended to the result like any new rows (ADR 0050).
 /// </summary>
 public sealed class SyncRevisions(
@@ -95,6 +97,58 @@ public sealed class SyncRevisions(
                         }
                     )
                 : [run.Run with { Source = changes.SourceOf(run.Run) }];
+    }
+
+    /// <summary>Returns the append to a parent without the earlier states of the rows that were read; null if it has none.</summary>
+    /// <exception cref="InvalidInputException">The dataset does not store the key.</exception>
+    internal async Task<(DatasetImportRequest Append, List<string> Notes)?> ReplaceAsync(
+        DatasetImportRequest request,
+        DatasetImportResult read,
+        IReadOnlyList<string> key,
+        CancellationToken cancellationToken
+    )
+    {
+        var parent = request.AppendTo!;
+        var matches = await matcher.MatchKeysAsync(
+            parent.Shards,
+            read.Shards,
+            [.. key.Select(FindColumn)],
+            cancellationToken
+        );
+        if (matches.All(rows => rows is null))
+            return null;
+
+        List<DatasetShard> revised = [];
+        foreach (var (shard, outdated) in parent.Shards.Zip(matches))
+        {
+            var kept = outdated is null
+                ? shard
+                : await RemoveAsync(shard, outdated, parent.Schema, added: [], cancellationToken);
+            if (kept is not null)
+                revised.Add(kept);
+        }
+
+        var match = new RowMatch(request, parent.Schema, parent.PersonalData ?? [], Files: default);
+        var rest = await DescribeAsync(parent, revised, match, cancellationToken);
+        return (
+            request with
+            {
+                AppendTo = rest,
+            },
+            [
+                $"replaced {Plurals.Count(parent.Rows - rest.Rows, "row")} that the source has updated",
+            ]
+        );
+
+        // Redaction can give different keys the same text.
+        DatasetColumn FindColumn(string name) =>
+            read.Schema.FirstOrDefault(column =>
+                column.Name == name
+                && request.PersonalData.ActionOf(name) is not PersonalDataAction.Redact
+            )
+            ?? throw new InvalidInputException(
+                $"Dataset '{request.Name}' does not keep the values of '{name}', so updated rows cannot replace their earlier states. Run a full sync (--full), and pseudonymize that column or choose another --key."
+            );
     }
 
     private static IEnumerable<(ShardRange, IReadOnlyList<DatasetColumn>)> FindStale(
@@ -201,8 +255,17 @@ public sealed class SyncRevisions(
         if (gone.Count == 0 && added.Count == 0)
             return shard;
 
-        var removed = gone.ToSet();
-        var rewritten = await shards.RewriteAsync(
+        return (await RemoveAsync(shard, gone.ToSet(), schema, added, cancellationToken))!;
+    }
+
+    private Task<DatasetShard?> RemoveAsync(
+        DatasetShard shard,
+        RowSet removed,
+        IReadOnlyList<DatasetColumn> schema,
+        List<DatasetColumn> added,
+        CancellationToken cancellationToken
+    ) =>
+        shards.RewriteAsync(
             artifacts,
             shard,
             schema,
@@ -211,8 +274,6 @@ public sealed class SyncRevisions(
             cancellationToken,
             added
         );
-        return rewritten!;
-    }
 
     private async Task<DatasetManifest> DescribeAsync(
         DatasetManifest parent,

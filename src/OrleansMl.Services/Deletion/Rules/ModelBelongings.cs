@@ -3,12 +3,15 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks.Recommendations;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Projects;
@@ -76,7 +79,47 @@ internal sealed partial class ModelBelongings(IGrainFactory grains)
                 sources.Add(new(DeletionKinds.Dataset, name));
         }
 
-        return [.. views, .. sources.Distinct()];
+        var derived = TrainingConfig.JoinedDatasetOf(model);
+        List<ResourceRef> rows = await IsDerivedByTrainingAsync(derived, model, scan.Token)
+            ? [new(DeletionKinds.Dataset, derived)]
+            : [];
+        return [.. rows, .. views, .. sources.Distinct()];
+    }
+
+    /// <summary>A user can also join rows under this name. Their training then names the dataset, whereas these runs name its source.</summary>
+    private async Task<bool> IsDerivedByTrainingAsync(
+        string name,
+        string model,
+        CancellationToken cancellationToken
+    )
+    {
+        var dataset = grains.GetGrain<IDatasetGrain>(name);
+        if (await dataset.GetAsync(cancellationToken) is not { } stored)
+            return false;
+
+        var isDerived = false;
+        foreach (var version in stored.Versions)
+        {
+            if (await dataset.DescribeVersionAsync(version, cancellationToken) is not { } rows)
+                continue;
+            if (
+                rows.Origin is not { Datasets.Count: > 0, LabelingInputs: null, ScreenedFrom: null }
+            )
+                return false;
+            isDerived |= JoinedRows.KindOfLabels(rows) is not null;
+        }
+
+        var versions = grains.GetGrain<IModelGrain>(model);
+        foreach (var version in (await versions.GetAsync(cancellationToken))?.Versions() ?? [])
+        {
+            var lineage = (await versions.GetVersionAsync(version, cancellationToken))?.Lineage;
+            if (lineage?.Dataset?.Name != name)
+                continue;
+            if (lineage.Data?.Source is not { } source || source.Name == name)
+                return false;
+            isDerived = true;
+        }
+        return isDerived;
     }
 
     // The typed API gives these names to the history of a model's windows.

@@ -175,7 +175,12 @@ internal sealed class AffectedModels(
         )
             reasons.Add("contains a value");
 
-        string[] sources = [$"data/{lineage.Data?.Source}", $"data/{lineage.Dataset}"];
+        string[] sources =
+        [
+            $"data/{lineage.Data?.Source}",
+            $"data/{lineage.Dataset}",
+            $"data/{lineage.OpenRows}",
+        ];
         if (
             (
                 run?.Source

@@ -199,7 +199,7 @@ internal sealed class ModelReplacement(
             lineage.Data?.Source ?? lineage.Dataset!.Value,
             start,
             start == lineage.Parent,
-            refits: version.Judged is not null
+            refits: version.Judged is not null && lineage.Parent is not null
         );
         var submitted = await runs.SubmitAsync(
             yaml,

@@ -12,6 +12,7 @@ internal static class RetrainingConfig
     private static readonly string[] IncrementalKeys =
     [
         "rows",
+        "open_rows",
         "replay",
         "consolidation",
         "distillation",

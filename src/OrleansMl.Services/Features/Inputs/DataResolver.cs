@@ -16,16 +16,37 @@ namespace OrleansMl.Services.Features.Inputs;
 /// that scores.
 /// </summary>
 /// <param name="joins">Joins training rows with features; null on a host without feature views.</param>
-public sealed class DataResolver(IGrainFactory grains, TrainingSets? joins = null)
+/// <param name="learnable">Leaves out young and implausible labels; null on a host that cannot read datasets.</param>
+public sealed class DataResolver(
+    IGrainFactory grains,
+    TrainingSets? joins = null,
+    LearnableRows? learnable = null
+)
 {
     private TrainingSets Joins =>
         joins
         ?? throw new InvalidInputException("features: this server does not support feature views.");
 
-    /// <summary>Returns the rows that a configuration trains on. With features, it waits for their join however long that takes.</summary>
+    /// <summary>Returns the rows that a configuration trains on: its table, with the learnable labels only.</summary>
+    /// <inheritdoc cref="ResolveTableAsync"/>
+    public async Task<TrainingData> ResolveTrainingAsync(
+        TrainingConfig config,
+        CancellationToken cancellationToken
+    )
+    {
+        var table = await ResolveTableAsync(config, cancellationToken);
+        return learnable is null || !config.HasCurrentDefaults
+            ? table
+            : table with
+            {
+                Rows = await learnable.GetAsync(config, table, cancellationToken),
+            };
+    }
+
+    /// <summary>Returns a configuration's table with all its labels. With features, it waits for their join however long that takes.</summary>
     /// <exception cref="NotFoundException">The dataset or a feature view does not exist.</exception>
     /// <exception cref="InvalidInputException">The rows cannot be joined.</exception>
-    public async Task<TrainingData> ResolveTrainingAsync(
+    public async Task<TrainingData> ResolveTableAsync(
         TrainingConfig config,
         CancellationToken cancellationToken
     )

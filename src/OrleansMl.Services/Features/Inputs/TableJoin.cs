@@ -14,6 +14,8 @@ internal sealed class TableJoin : IFeatureJoin
 
     public required IReadOnlyList<string> Sources { get; init; }
 
+    public required int MaxRows { get; init; }
+
     /// <summary>The views to read.</summary>
     public required IReadOnlyList<ViewLookup> Lookups { get; init; }
 
@@ -31,6 +33,8 @@ internal sealed class TableJoin : IFeatureJoin
 
     /// <summary>The timestamp of rows without a time column.</summary>
     public required long Now { get; init; }
+
+    public bool DependsOnCurrentTime => TimeColumn is not null && Time is null;
 
     public async Task<JoinedFeatures> JoinAsync(
         IReadOnlyList<ColumnBatch> columns,

@@ -21,6 +21,9 @@ internal sealed class TableJoinPlanner(
     RowSource table
 )
 {
+    /// <summary>Each row of a busy user has that user's whole history, which can take megabytes.</summary>
+    private const int MaxRowsWithHistories = 32;
+
     private readonly Dictionary<string, DatasetColumn> _columns = table
         .Schema.DistinctBy(column => column.Name)
         .ToDictionary(column => column.Name);
@@ -34,6 +37,7 @@ internal sealed class TableJoinPlanner(
 
     // A view's time column that holds Unix times. The rows' column of that name may then hold them too.
     private DatasetColumn? _numericTime;
+    private bool _readsHistories;
 
     /// <summary>Plans the join; null if no input is looked up in a view. It opens nothing yet.</summary>
     /// <exception cref="InvalidInputException">The table lacks a key column, or its time column does not hold dates.</exception>
@@ -72,6 +76,7 @@ internal sealed class TableJoinPlanner(
             Read = _read,
             Features = _features,
             Sources = _sources,
+            MaxRows = _readsHistories ? MaxRowsWithHistories : int.MaxValue,
             Lookups = _lookups,
             Present = _present,
             Keys = _keys,
@@ -118,6 +123,7 @@ internal sealed class TableJoinPlanner(
 
         var served = await FindOnlineAsync(origin.View, cancellationToken);
         var view = served?.View ?? await FindOfflineAsync(origin.View, cancellationToken);
+        _readsHistories |= view.Root?.Document.HasHistory is true;
         _numericTime ??= view.Plan?.Time is { Kind: not ColumnKind.Date } time ? time : null;
         List<DatasetColumn> found = [.. wanted.Select(feature => ColumnOf(feature, view))];
         _features.AddRange(found.Select(Filled));

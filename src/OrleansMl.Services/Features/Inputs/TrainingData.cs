@@ -5,7 +5,7 @@ using OrleansMl.Core.Training;
 namespace OrleansMl.Services.Features.Inputs;
 
 /// <summary>The rows that a configuration trains on.</summary>
-/// <param name="Rows">The stored rows: the source itself, or its join with the configuration's features.</param>
+/// <param name="Rows">The stored rows: the source itself, or a copy with the configuration's features or without young or implausible labels.</param>
 /// <param name="Source">The dataset version that the configuration names.</param>
 /// <param name="Time">The column with each row's timestamp; null: there is none.</param>
 public sealed record TrainingData(DatasetManifest Rows, DatasetVersionId Source, string? Time)

@@ -39,7 +39,8 @@ internal sealed class ShardJoiner(
             view.Dispose();
     }
 
-    private IEnumerable<DatasetBatch> Join(
+    /// <summary>Streams the rows of a local shard with their features. It blocks, so enumerate it on a dedicated thread.</summary>
+    public IEnumerable<DatasetBatch> Join(
         string path,
         DatasetStatistics statistics,
         JoinCounts[] counts,

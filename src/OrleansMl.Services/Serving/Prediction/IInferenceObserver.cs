@@ -23,9 +23,10 @@ public interface IInferenceObserver
     /// Delays a response until its prediction is stored if the model's policy demands that, and otherwise for a limited time if predictions
     /// arrive faster than they can be stored.
     /// </summary>
+    /// <returns>False if the prediction should be stored by now, and is not.</returns>
     /// <exception cref="Contracts.UnavailableException">A prediction that must be durable could not be stored.</exception>
-    Task WaitForCapacityAsync(in InferenceRoute route, InferenceRequest request) =>
-        Task.CompletedTask;
+    ValueTask<bool> WaitForStorageAsync(in InferenceRoute route, InferenceRequest request) =>
+        new(true);
 
     /// <summary>Stores a model's observed predictions for their ground truth.</summary>
     /// <exception cref="Contracts.UnavailableException">They could not be stored.</exception>

@@ -207,7 +207,7 @@ public sealed class ModelPredictor(
             ? PredictWithTrafficPolicyAsync(route, request, cancellationToken)
             : predictor.PredictAsync(route.Version, request, cancellationToken);
 
-    /// <summary>Decodes base64 images, adds the features or the history that the caller omitted, and then makes the prediction.</summary>
+    /// <summary>Protects personal data, decodes base64 images, adds the features or the history that the caller omitted, and then makes the prediction.</summary>
     private async ValueTask<InferenceResponse> PrepareAndPredictAsync(
         InferenceRoute route,
         InferenceRequest request,
@@ -216,6 +216,16 @@ public sealed class ModelPredictor(
     {
         // Fetching the signature records whether the version has features.
         var signature = await signatures!.GetAsync(route.Version, cancellationToken);
+        if (
+            await signatures.FindProtectionAsync(
+                route.Version,
+                route.Snapshot.Serving.Policy.Retraining,
+                cancellationToken
+            ) is
+            { } protection
+        )
+            request = request with { Inputs = protection.Apply(request.Inputs) };
+
         var task = TaskRegistry.Of(signature);
         if (task.ReadsHistory && histories is not null)
         {
@@ -316,7 +326,8 @@ public sealed class ModelPredictor(
         foreach (var observer in _observers)
         {
             observer.OnPrediction(route, request, response);
-            await observer.WaitForCapacityAsync(route, request);
+            if (!await observer.WaitForStorageAsync(route, request))
+                result = result with { IsUnstored = true };
         }
 
         return result;

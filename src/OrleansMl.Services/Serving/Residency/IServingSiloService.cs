@@ -29,7 +29,7 @@ internal interface IServingSiloService : IGrainService
     [Alias("Report")]
     Task<ServingReport> ReportAsync(long known, CancellationToken cancellationToken);
 
-    /// <summary>Returns the number of rows of each prediction that the silo has yet to store, and 0 for the others.</summary>
+    /// <summary>Only release 0.8.0 calls this. It stores the predictions, and returns that none of their rows is pending.</summary>
     [Alias("CountPendingRows")]
     Task<int[]> CountPendingRowsAsync(
         string model,

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
@@ -13,14 +14,18 @@ using OrleansMl.Core.Training.Tasks;
 namespace OrleansMl.Services.Serving.Routing;
 
 /// <summary>Caches registered model signatures. They are immutable, so entries need no revalidation. Thread-safe.</summary>
-public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? features = null)
-    : IDatabaseCache
+public sealed class ModelSignatures(
+    IModelSource source,
+    Lazy<IInputFeatures>? features = null,
+    ITrainingConventions? conventions = null
+) : IDatabaseCache
 {
     private const int MaxCached = 4096;
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<ModelVersionId, ModelSignature> _signatures = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _featured = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _prepared = new();
+    private readonly ConcurrentDictionary<ModelVersionId, InputProtection?> _protections = new();
 
     /// <exception cref="NotFoundException">No such version.</exception>
     public ValueTask<ModelSignature> GetAsync(
@@ -100,9 +105,42 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
             DateNumbers.Check(await OfCallersAsync(version, cancellationToken), inputs);
     }
 
+    /// <summary>Returns how the version's inputs are pseudonymized or redacted; null if none is.</summary>
+    /// <exception cref="NotFoundException">No such version.</exception>
+    public async ValueTask<InputProtection?> FindProtectionAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    )
+    {
+        await GetAsync(version, cancellationToken);
+        return _protections.GetValueOrDefault(version) is { ProtectsInputs: true } found
+            ? found
+            : null;
+    }
+
+    /// <summary>Returns how the version's inputs and the columns that continuous training keeps are protected; null if none is.</summary>
+    /// <exception cref="NotFoundException">No such version.</exception>
+    public async ValueTask<InputProtection?> FindProtectionAsync(
+        ModelVersionId version,
+        RetrainingPolicy? policy,
+        CancellationToken cancellationToken
+    )
+    {
+        if (conventions is null || policy is null or { Key: null, Keep: [] })
+            return await FindProtectionAsync(version, cancellationToken);
+
+        // A version whose inputs are all numbers has not needed its training data yet.
+        if (!_protections.TryGetValue(version, out var protection))
+            _protections[version] = protection = await conventions.FindProtectionAsync(
+                await FindRecordAsync(version, cancellationToken),
+                cancellationToken
+            );
+        return protection;
+    }
+
     /// <summary>Returns the path from a table's rows to the version's inputs. The caller disposes of it.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
-    /// <exception cref="InvalidInputException">The table lacks a column, or a column has the wrong type.</exception>
+    /// <exception cref="InvalidInputException">The table lacks a column, or a column has the wrong type or unit.</exception>
     public async Task<RowInputs> OfRowsAsync(
         ModelVersionId version,
         RowSource rows,
@@ -110,6 +148,15 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     )
     {
         var signature = await GetAsync(version, cancellationToken);
+        if (conventions is not null && rows.Dataset is { } dataset)
+            await conventions.RequireUnitsAsync(
+                version,
+                dataset,
+                TableInputs.Names(signature),
+                cancellationToken
+            );
+
+        rows = rows with { Protection = await FindProtectionAsync(version, cancellationToken) };
         return UsesFeatures(version)
             ? await features!.Value.OfRowsAsync(version, rows, cancellationToken)
             : new RowInputs(signature, rows);
@@ -119,7 +166,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     internal bool HasNoFeatures(ModelVersionId version) =>
         _signatures.ContainsKey(version) && !_featured.ContainsKey(version);
 
-    /// <summary>Whether a version whose signature was fetched takes image files or a series' history.</summary>
+    /// <summary>Whether a version whose signature was fetched takes image files, personal data or a series' history.</summary>
     internal bool NeedsPreparation(ModelVersionId version) => _prepared.ContainsKey(version);
 
     /// <inheritdoc/>
@@ -130,28 +177,43 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
             _signatures.Clear();
             _featured.Clear();
             _prepared.Clear();
+            _protections.Clear();
         }
     }
 
     private bool UsesFeatures(ModelVersionId version) =>
         features is not null && _featured.ContainsKey(version);
 
+    private async Task<ModelVersionSnapshot> FindRecordAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    ) =>
+        await source.FindVersionAsync(version, cancellationToken)
+        ?? throw new NotFoundException($"Model version {version} was not found.");
+
     private async Task<ModelSignature> FetchAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     )
     {
-        var record = await source.FindVersionAsync(version, cancellationToken)
-            ?? throw new NotFoundException($"Model version {version} was not found.");
+        var record = await FindRecordAsync(version, cancellationToken);
         if (_signatures.Count >= MaxCached)
             _signatures.Clear();
         var signature = CallerHints.AddTo(TrainedColumns.SignatureOf(record), record.Lineage.Data);
+        var mayBeProtected = InputProtection.MayApply(record.Signature);
+        var protection =
+            conventions is null || !mayBeProtected
+                ? null
+                : await conventions.FindProtectionAsync(record, cancellationToken);
         lock (_lock)
         {
+            if (mayBeProtected)
+                _protections[version] = protection;
             if (signature.Inputs.Any(input => input.Feature is not null))
                 _featured[version] = true;
             if (
-                TaskRegistry.Of(signature).ReadsHistory
+                protection is { ProtectsInputs: true }
+                || TaskRegistry.Of(signature).ReadsHistory
                 || signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile)
             )
                 _prepared[version] = true;

@@ -43,6 +43,7 @@ class DatasetCalls(TaskCalls):
         skip_bad_images: bool = False,
         unpivot: str | Sequence[str] | None = None,
         encoding: str | None = None,
+        last_year: int | None = None,
     ) -> Dataset:
         """Stores a DataFrame, or a CSV, Excel, JSON or Parquet file, as the dataset's next version.
 
@@ -53,6 +54,7 @@ class DatasetCalls(TaskCalls):
 
         A text file is UTF-8, unless its byte order mark or `encoding`, such as `windows-1252`, says otherwise.
         The dataset remembers the encoding for the files of later appends and syncs that are not UTF-8.
+        `last_year` is the latest year that a two-digit year in the file can mean.
 
         `unpivot` lists columns that hold one series each. The columns `series` and `value` replace them.
 
@@ -75,7 +77,7 @@ class DatasetCalls(TaskCalls):
         options = given(
             splits=splits or None,
             columnKinds=kinds,
-            table=given(unpivot=listed(unpivot), encoding=encoding) or None,
+            table=given(unpivot=listed(unpivot), encoding=encoding, lastYear=last_year) or None,
             personalData=personal_data,
             personalColumns=personal_columns,
             skipBadImages=skip_bad_images or None,
@@ -88,13 +90,23 @@ class DatasetCalls(TaskCalls):
         data: Table | Source,
         *,
         images: Folder | None = None,
+        kinds: Mapping[str, ColumnKind] | None = None,
         skip_bad_images: bool = False,
         encoding: str | None = None,
+        last_year: int | None = None,
     ) -> Dataset:
-        """Creates the dataset's next version from its rows and these, which must have the same columns."""
-        kinds = {column["name"]: column["kind"] for column in self.get_dataset(name).raw["schema"]}
-        options = given(append=True, table=given(encoding=encoding) or None, skipBadImages=skip_bad_images or None)
-        return self._upload(name, data, images, options, kinds)
+        """Creates the dataset's next version from its rows and these, which must have the same columns.
+
+        `kinds` confirms that a file's values such as `007` or `10%` are plain numbers.
+        """
+        stored = {column["name"]: column["kind"] for column in self.get_dataset(name).raw["schema"]}
+        options = given(
+            append=True,
+            columnKinds=kinds,
+            table=given(encoding=encoding, lastYear=last_year) or None,
+            skipBadImages=skip_bad_images or None,
+        )
+        return self._upload(name, data, images, options, stored)
 
     def sync_dataset(
         self,

@@ -22,6 +22,13 @@ Model = ModelVersion | Run | Search | str
 _HISTORY_PAUSE_SECONDS = 0.5
 
 
+def _left_out(quality: dict[str, Any]) -> dict[str, int | None]:
+    return {
+        "implausible_labels": quality["total"].get("implausibleLabels"),
+        "early_outcomes": quality.get("earlyOutcomes"),
+    }
+
+
 class ModelCalls(TaskCalls):
     def predict(
         self,
@@ -79,6 +86,7 @@ class ModelCalls(TaskCalls):
         spans: "_outcomes.Column | None" = None,
         query: "_outcomes.Column | None" = None,
         key: "_outcomes.Column | None" = None,
+        report_id: "_outcomes.Column | None" = None,
         unobservable: "_outcomes.Column | bool" = False,
         correct: bool = False,
     ) -> dict[str, int]:
@@ -91,13 +99,14 @@ class ModelCalls(TaskCalls):
         outcome then replaces the earlier one, and counts as `corrected`.
 
         With continuous training, `key` gives each row's value of the model's key column in place of a prediction ID.
+        A key can have a new case after its outcome, so give each row a `report_id` if you may report it again later.
         `unobservable` marks all rows, or those where it is true, as never having an outcome; their labels are not sent.
 
         Returns the number of outcomes that were `joined` with their predictions, `counted` in an experiment,
         `repeated`, `unknown` or `late`, and of the rows that were `skipped` for lack of an ID or an outcome.
         """
         name, _ = _references.split(model_id(model))
-        fields = given(label=label, actual=actual, value=value, spans=spans, query=query, key=key)
+        fields = given(label=label, actual=actual, value=value, spans=spans, query=query, key=key, id=report_id)
         if unobservable is not False:
             fields["unobservable"] = [True] * len(predictions) if unobservable is True else unobservable
         return _outcomes.report(self._transport, name, predictions, fields, correct)
@@ -124,9 +133,13 @@ class ModelCalls(TaskCalls):
                 return after
 
     def get_quality(self, name: str) -> pd.DataFrame:
-        """Returns a monitored model's metrics on ground truth: a row per version, with its number of `outcomes`."""
+        """Returns a monitored model's metrics on ground truth: a row per version, with its number of `outcomes`.
+
+        The metrics leave out `implausible_labels` and `early_outcomes`, which are columns if there are any.
+        """
         rows = {
             found["version"]: {"outcomes": found["total"]["outcomes"]}
+            | {column: count for column, count in _left_out(found).items() if count}
             | {metric["name"]: metric["value"] for metric in found["total"].get("taskMetrics", [])}
             for found in self._transport.get(api("models", name, "watch"))["quality"]
             if "version" in found

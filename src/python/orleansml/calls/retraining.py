@@ -4,6 +4,7 @@ import time
 from collections.abc import Sequence
 from datetime import timedelta
 from numbers import Real
+from typing import Literal
 
 from .. import _kept_columns, _references
 from .._bodies import given, json_body, listed
@@ -12,6 +13,9 @@ from ..errors import InvalidInputError
 from ..retraining import Retraining
 from .models import Model, model_id
 from .tasks import TaskCalls
+
+Duration = str | float | timedelta
+"""A string such as "30d", seconds, or a timedelta."""
 
 _POLL_SECONDS = 0.2
 _UNIT_SECONDS = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
@@ -25,10 +29,10 @@ class RetrainingCalls(TaskCalls):
         continuous: bool = False,
         key: str | None = None,
         keep: str | Sequence[str] | None = None,
-        wait: str | float | timedelta | None = None,
+        wait: Duration | None = None,
         default_outcome: str | float | bool | None = None,
         min_outcomes: int | None = None,
-        durable: bool | None = None,
+        durable: bool | Literal[""] | None = None,
         accept: bool = False,
         follow: bool = True,
     ) -> Retraining:
@@ -37,8 +41,8 @@ class RetrainingCalls(TaskCalls):
         `continuous` turns continuous training on, or changes the settings that you name; an empty string removes one.
         `key` is a column of the requests by whose value outcomes can be reported, and `keep` lists further columns to
         store, such as a person's key. A prediction waits for its outcome for `wait`, such as "30d" or seconds, and then
-        gets `default_outcome` if that is set. `min_outcomes` new outcomes start a cycle. `durable` stores each
-        prediction before its response is sent.
+        gets `default_outcome` if that is set. `min_outcomes` new outcomes start a cycle. Each prediction is stored
+        before its response is sent, unless the database is down or `durable` is False. With True, an outage fails it.
 
         Without `continuous`, one cycle runs now on all acknowledged outcomes. With `accept`, it also learns the rows of
         the last incident that were held back. `follow` waits for the cycle, and raises TaskFailedError if it fails.
@@ -59,7 +63,7 @@ class RetrainingCalls(TaskCalls):
             changes = given(
                 key=key,
                 keep=[] if isinstance(keep, str) and not keep else listed(keep),
-                waitSeconds=wait if wait is None or wait == "" else _seconds(wait),
+                waitSeconds=wait if wait is None or wait == "" else seconds_of(wait, "wait"),
                 defaultOutcome=_kept_columns.text_of(default_outcome),
                 minOutcomes=min_outcomes,
                 durable=durable,
@@ -100,11 +104,11 @@ def _name_of(model: Model) -> str:
     return _references.split(model_id(model))[0]
 
 
-def _seconds(wait: object) -> int:
-    if isinstance(wait, str) and (match := re.fullmatch(r"(\d+(?:\.\d+)?)([smhd])", wait)):
+def seconds_of(span: object, key: str) -> int:
+    if isinstance(span, str) and (match := re.fullmatch(r"(\d+(?:\.\d+)?)([smhd])", span)):
         return math.ceil(float(match[1]) * _UNIT_SECONDS[match[2]])
-    if isinstance(wait, timedelta):
-        return math.ceil(wait.total_seconds())
-    if isinstance(wait, Real) and not isinstance(wait, bool) and math.isfinite(wait):
-        return math.ceil(float(wait))
-    raise InvalidInputError(f"wait: expected a duration such as '90s', '12h' or '30d', or seconds, got {wait!r}.")
+    if isinstance(span, timedelta):
+        return math.ceil(span.total_seconds())
+    if isinstance(span, Real) and not isinstance(span, bool) and math.isfinite(span):
+        return math.ceil(float(span))
+    raise InvalidInputError(f"{key}: expected a duration such as '90s', '12h' or '30d', or seconds, got {span!r}.")

@@ -90,6 +90,7 @@ class TrainingCalls(DatasetCalls):
         budget: str | float = "5m",
         exclude: str | Sequence[str] | None = None,
         time: str | None = None,
+        known_at: str | None = None,
         group: str | None = None,
         features: str | Sequence[str] | None = None,
         optimize: str | Sequence[str] | None = None,
@@ -113,6 +114,7 @@ class TrainingCalls(DatasetCalls):
         budget: str | float = "5m",
         exclude: str | Sequence[str] | None = None,
         time: str | Sequence[str] | None = None,
+        known_at: str | None = None,
         horizon: int | None = None,
         group: str | None = None,
         features: str | Sequence[str] | None = None,
@@ -125,6 +127,7 @@ class TrainingCalls(DatasetCalls):
 
         A DataFrame is first imported as the dataset `MODEL-data`, without held-out rows: the search cross-validates.
         `budget` is a duration such as "90s", or seconds. `exclude` lists columns that are not inputs.
+        `known_at` names the column with the time at which each label became known.
         Other keys of a search document, such as `seed` or `threshold`, can be passed as keyword arguments.
 
         With `horizon`, it trains a forecast and returns the run. `time` may then name several columns, several targets
@@ -133,7 +136,7 @@ class TrainingCalls(DatasetCalls):
         if isinstance(data, pd.DataFrame) and model is None:
             raise InvalidInputError("Name the model that is trained on this DataFrame: auto(..., model='churn').")
         if horizon is not None:
-            if unused := given(exclude=exclude, group=group, features=features, optimize=optimize):
+            if unused := given(exclude=exclude, known_at=known_at, group=group, features=features, optimize=optimize):
                 raise InvalidInputError(f"A forecast does not use {', '.join(unused)}. Remove that, or `horizon`.")
             settings = given(time=listed(time), horizon=horizon, **keys)
             config = self._prepare_forecast(data, listed(target) or [], model, settings)
@@ -150,6 +153,7 @@ class TrainingCalls(DatasetCalls):
             model=model,
             budget=budget if isinstance(budget, str) else f"{round(budget)}s",
             time=time,
+            outcomes=given(known_at=known_at) or None,
             group=group,
             features=listed(features),
             optimize=listed(optimize),

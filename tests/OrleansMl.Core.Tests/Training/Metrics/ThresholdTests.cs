@@ -22,8 +22,6 @@ public sealed class ThresholdTests
     [InlineData("f1", 0.5f, 0.7)]
     [InlineData("{ recall: 0.9 }", 0.2f, 0.9)]
     [InlineData("{ precision: 0.75 }", 0.8f, 0.4)]
-    [InlineData("{ false_negative_cost: 5 }", 0.2f, 0.9)]
-    [InlineData("{ false_positive_cost: 2, false_negative_cost: 1 }", 0.8f, 0.4)]
     public void A_threshold_is_tuned_between_two_scores_and_changes_the_reported_recall(
         string goal,
         float expected,
@@ -37,6 +35,60 @@ public sealed class ThresholdTests
             (threshold.Value, threshold.PositiveClass, threshold.Warning)
         );
         Assert.Equal(recall, metrics.Compute()["recall"], 9);
+    }
+
+    [Theory]
+    [InlineData("", 1.0 / 13)]
+    [InlineData(", loss: { class_weights: balanced }", 4.0 / 16)]
+    public void With_a_few_positives_the_threshold_of_costs_stays_near_the_theoretical_one(
+        string loss,
+        double expected
+    )
+    {
+        var model = Plan(
+            $"{{ name: risk, type: category, threshold: {{ false_negative_cost: 12 }}{loss} }}"
+        );
+        foreach (var seed in Enumerable.Range(0, 20))
+        {
+            var metrics = Draw(model, rows: 250, seed, distortion: 12 * expected / (1 - expected));
+
+            Assert.InRange(ThresholdOf(model, metrics), 0.65 * expected, 1.5 * expected);
+        }
+    }
+
+    [Fact]
+    public void Many_rows_move_the_threshold_of_costs_as_far_as_the_probabilities_are_off()
+    {
+        var model = Plan("{ name: risk, type: category, threshold: { false_negative_cost: 12 } }");
+
+        Assert.Equal(
+            0.25,
+            ThresholdOf(model, Draw(model, rows: 30_000, seed: 1, distortion: 4)),
+            0.03
+        );
+    }
+
+    [Theory]
+    [InlineData("{ false_negative_cost: 12 }", 0, 0.07, 0.08)]
+    [InlineData("{ false_negative_cost: 12 }", 40, 0.06, 0.1)]
+    [InlineData("f1", 0, 0.69, 0.71)]
+    [InlineData("f1", 100, 0.6, 0.71)]
+    [InlineData("f1", 30_000, 0.05, 0.2)]
+    public void An_update_keeps_an_earlier_threshold_only_while_nothing_shows_a_better_one(
+        string goal,
+        int rows,
+        double low,
+        double high
+    )
+    {
+        var model = Plan($"{{ name: risk, type: category, threshold: {goal} }}");
+        var start = Plan("{ name: risk, type: category, threshold: 0.7 }");
+
+        Assert.InRange(
+            ThresholdOf(model, Draw(model, rows, seed: 1, distortion: 1), start),
+            low,
+            high
+        );
     }
 
     [Theory]
@@ -78,6 +130,28 @@ public sealed class ThresholdTests
             ThresholdTuning.Tune(model, metrics, "validation rows").Heads[0].Threshold!,
             metrics
         );
+    }
+
+    private static double ThresholdOf(
+        ModelPlan model,
+        ModelMetrics metrics,
+        ModelPlan? start = null
+    ) => ThresholdTuning.Tune(model, metrics, "validation rows", start).Heads[0].Threshold!.Value;
+
+    /// <summary>Draws rows of which about 4% are 'Bad'. The predicted odds are the true ones times <paramref name="distortion"/>.</summary>
+    private static ModelMetrics Draw(ModelPlan model, int rows, int seed, double distortion)
+    {
+        var random = new Random(seed);
+        var metrics = new ModelMetrics(model.Heads);
+        for (var row = 0; row < rows; row++)
+        {
+            var odds = Math.Exp((3 * random.NextDouble()) - 5);
+            var predicted = (float)(distortion * odds / (1 + (distortion * odds)));
+            metrics
+                .Category(0)
+                .Add([predicted, 1 - predicted], [random.NextDouble() < odds / (1 + odds) ? 0 : 1]);
+        }
+        return metrics;
     }
 
     private static ModelPlan Plan(string output) =>

@@ -89,7 +89,7 @@ public sealed class RowDependenceCheckTests
             "{ model: m, dataset: d, input_features: all, output_features: [{ name: y, type: number }] }",
             dataset
         );
-        return new RowDependenceCheck(plan.Model, dataset, names =>
+        return new RowDependenceCheck(plan.Model, dataset, knownAt: null, names =>
             [new DatasetBatch(Rows, new byte[Rows], [.. names.Select(name => columns[name])])]
         );
     }

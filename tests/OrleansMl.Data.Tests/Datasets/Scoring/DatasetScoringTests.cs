@@ -221,25 +221,6 @@ public sealed class DatasetScoringTests : IDisposable
         Assert.Equal(999, report.Chunks.Sum(chunk => chunk.Rows));
     }
 
-    [Fact]
-    public async Task A_job_warns_once_about_an_input_with_another_unit_than_in_training()
-    {
-        var manifest = await ImportAsync();
-        var report = new Report();
-        DatasetColumn[] training = [.. manifest.Schema.Select(c => c with { Unit = "€" })];
-        manifest = manifest with
-        {
-            Schema = [.. training.Select(c => c.Name is "x" or "id" ? c with { Unit = "$" } : c)],
-        };
-
-        await RunAsync(Job(manifest, null, 300), manifest, report, training: training);
-
-        var warning = Assert.Single(report.Commits[0].Reading, note =>
-            note.Contains("unit", StringComparison.Ordinal)
-        );
-        Assert.StartsWith("column 'x' has the unit '$' in the new rows, but the unit '€'", warning);
-    }
-
     private async Task<DatasetManifest> ImportAsync()
     {
         _import.Options.MaxRowsPerShard = 300;
@@ -255,8 +236,7 @@ public sealed class DatasetScoringTests : IDisposable
         InferenceJobSnapshot job,
         DatasetManifest manifest,
         Report report,
-        ModelSignature? signature = null,
-        IReadOnlyList<DatasetColumn>? training = null
+        ModelSignature? signature = null
     )
     {
         using var scorer = new ChunkScorer(
@@ -276,7 +256,6 @@ public sealed class DatasetScoringTests : IDisposable
             manifest,
             null,
             scorer,
-            training ?? [],
             report,
             Cancel
         );
@@ -319,8 +298,11 @@ public sealed class DatasetScoringTests : IDisposable
 
         public List<DatasetCommit> Commits { get; } = [];
 
-        public Task DeliverAsync(DatasetManifest scores, CancellationToken cancellationToken) =>
-            throw new InvalidOperationException("These jobs have no destination.");
+        public Task DeliverAsync(
+            DatasetManifest scores,
+            RejectedRows? rejected,
+            CancellationToken cancellationToken
+        ) => throw new InvalidOperationException("These jobs have no destination.");
 
         public int? FailAt { get; set; }
 

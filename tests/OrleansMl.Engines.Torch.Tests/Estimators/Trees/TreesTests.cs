@@ -241,6 +241,7 @@ public sealed class TreesTests : IDisposable
             input_features: all
             output_features: [{ name: large, type: binary }]
             model_type: trees
+            trees: { min_data_in_leaf: 20 }
             """,
             _observer
         );

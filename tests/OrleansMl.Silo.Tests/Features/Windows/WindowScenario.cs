@@ -74,7 +74,7 @@ internal sealed class WindowScenario
             [
                 "dataset: sales\nkeys: [shop]\ntime: sold",
                 HasTopic ? "topic: sales" : null,
-                HasAvailableAt ? "available_at: booked" : null,
+                HasAvailableAt ? "available_at: booked\ncorrections: true" : null,
                 HasEventId ? "event_id: [receipt]" : null,
                 HasFilter ? $"where: {Filter}" : null,
                 Ttl is null ? null : $"ttl: {Ttl}h",

@@ -45,7 +45,10 @@ internal static class GrainRequests
             new JsonObject(
                 parameters.Select(parameter =>
                 {
-                    var schema = ContractsJson.Options.GetJsonSchemaAsNode(parameter.ParameterType);
+                    var schema = ContractsJson.Options.GetJsonSchemaAsNode(
+                        parameter.ParameterType,
+                        new() { TransformSchemaNode = DescribeTime }
+                    );
                     return KeyValuePair.Create(
                         parameter.Name!,
                         new SampleJson(schema, variant, document).Fill(
@@ -57,6 +60,15 @@ internal static class GrainRequests
                 })
             ).ToJsonString();
     }
+
+    // The exporter knows no schema for a type with a converter.
+    private static JsonNode DescribeTime(JsonSchemaExporterContext context, JsonNode schema) =>
+        (Nullable.GetUnderlyingType(context.TypeInfo.Type) ?? context.TypeInfo.Type)
+        == typeof(DateTimeOffset)
+            ? System.Text.Json.JsonSerializerOptions.Default.GetJsonSchemaAsNode(
+                context.TypeInfo.Type
+            )
+            : schema;
 
     public static T? AttributeOf<T>(MethodInfo method)
         where T : Attribute =>

@@ -77,6 +77,7 @@ internal static class Samples
         Task("validate", "dataset: $dataset$, against: $dataset$"),
         Task("validate", "dataset: $dataset$, mark: true"),
         Task("screen", "dataset: $dataset$, target: y"),
+        Task("backtest", "model: $model$, dataset: $dataset$, retrain: false"),
         Task(
             "training-set",
             "dataset: $dataset$, features: [{ view: $view$, prefix: v_ }], time: at, output: $new-dataset$"

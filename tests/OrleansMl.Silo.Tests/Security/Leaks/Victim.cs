@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Silo.Tests.Security.Projects;
 using OrleansMl.Silo.Tests.Serving;
 using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Serving.Predictions;
 using static OrleansMl.Silo.Tests.Security.Leaks.Marks;
 
 namespace OrleansMl.Silo.Tests.Security.Leaks;
@@ -102,11 +103,18 @@ internal sealed partial class Victim(ProjectSilo silo, Sender root)
             .Silo.Services.GetRequiredService<Database>()
             .QueryAsync(
                 "read the stored predictions",
-                "SELECT row_key, actual FROM oml_quality_prediction WHERE row_key LIKE '%case-%' ORDER BY row_key, id",
-                row => $"{row[0]} {row[1]}",
+                "SELECT first, head, outcomes, body FROM oml_block JOIN oml_outcome_block USING (stream, first)",
+                row => PredictionBlocks.Read(row).Select(stored => stored.KeyHash != 0),
                 Token
             );
-        state[StoredPredictions] = string.Join('\n', outcomes);
+        state[StoredPredictions] = string.Join(
+            '\n',
+            outcomes
+                .SelectMany(rows => rows)
+                .Where(row => row.Served.Key!.Contains("case-", StringComparison.Ordinal))
+                .Select(row => $"{row.Served.Key} {row.State.Actual}")
+                .Order(StringComparer.Ordinal)
+        );
         return state;
     }
 

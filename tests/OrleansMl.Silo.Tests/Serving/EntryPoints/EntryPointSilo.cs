@@ -81,6 +81,8 @@ public sealed class EntryPointSilo
 
     internal void Break(string model) => _broken[model] = true;
 
+    internal void Repair(string model) => _broken.TryRemove(model, out _);
+
     internal T Get<T>()
         where T : notnull => Silo.Services.GetRequiredService<T>();
 

@@ -40,8 +40,10 @@ public sealed class EntryPointTests(EntryPointSilo silo)
             ["ID for ground truth"] = served.Id is not null && await JoinsAsync(model, served),
             ["drift, payload log"] = await IsMonitoredAsync(model),
             ["latency alert"] = await WaitForOutcomeAsync(model, "success", "batch") == "success",
-            ["model's rate limits"] = await IsLimitedAsync(model, entryPoint),
             ["error alert"] = await CountsErrorsAsync(model, entryPoint),
+
+            // Last, because a request beyond the limit counts as invalid, which would pass for the broken model's outcome.
+            ["model's rate limits"] = await IsLimitedAsync(model, entryPoint),
         };
 
         // A "no" must cite its reason.
@@ -131,6 +133,7 @@ public sealed class EntryPointTests(EntryPointSilo silo)
         var outcome = await WaitForOutcomeAsync(model, "error", "invalid");
         await retries.CancelAsync();
         await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        silo.Repair(model);
         return outcome == "error";
     }
 

@@ -10,6 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
 
+import numpy as np
+import pandas as pd
 from bench_increments.tables import PERIODS, TARGET, Table
 
 import orleansml
@@ -17,7 +19,7 @@ import orleansml
 from ..__main__ import ROOT, build, create_logs
 from ..api import Api, StepError
 from ..cluster import Cluster
-from . import tables
+from . import delays, tables, timeline
 from .costs import CYCLE_ROWS, MIN_CYCLES
 from .replay import Replay, Setup
 
@@ -36,7 +38,12 @@ def create_parser() -> argparse.ArgumentParser:
     add("--table", type=Path, nargs="+", required=True, metavar="FILE", help="CSV files in time order")
     add("--target", default=TARGET, help="the column to predict; strings are classes (default: y)")
     add("--windows", type=int, default=45, help="the windows after the first tenth (default: 45)")
-    add("--delay", type=int, default=1, help="how many windows late outcomes are (default: 1)")
+    add("--delay", type=int, default=1, help="how many windows late outcomes are, at most (default: 1)")
+    add("--delays", choices=delays.KINDS, help="draw each outcome's delay; with 'mixed', some are never reported")
+    add("--known", metavar="COLUMN", help="a column with each outcome's delay in windows, which is empty for never")
+    add("--reported", type=float, default=1, metavar="FRACTION", help="report only this fraction, at random")
+    add("--backtest", action="store_true", help="compare the loss with a backtest of the same rows and times")
+    add("--no-references", action="store_true", help="only print the served loss")
     add("--seed", type=int, default=1)
     add("--faults", action="store_true", help="replay again with an upstream fault in a tenth of the windows")
     add("--silos", type=int, choices=[1, 3], default=1, help="one on SQLite, or three on PostgreSQL")
@@ -45,7 +52,7 @@ def create_parser() -> argparse.ArgumentParser:
     )
     add("--positives", action="store_true", help="report only the rarer of two classes, by the application's key")
     add("--block", type=float, default=0, metavar="FRACTION", help="report the riskiest rows as unobservable")
-    add("--pace", type=float, default=3, help="the seconds per window with --positives or --block (default: 3)")
+    add("--pace", type=float, default=3, help="the seconds per window with --positives, --block or --backtest (default: 3)")
     add("--erase", action="store_true", help="erase a person in the middle of the replay")
     add("--cycles", type=int, help=f"measure the costs of this many cycles of {CYCLE_ROWS} rows instead of the loss")
     add("--set", action="append", default=[], metavar="KEY=VALUE", help="a setting of the silos")
@@ -54,18 +61,25 @@ def create_parser() -> argparse.ArgumentParser:
     return parser
 
 
-def parse_options() -> tuple[argparse.Namespace, list[Table]]:
+def parse_options() -> tuple[argparse.Namespace, list[tuple[Table, pd.Series]]]:
     parser = create_parser()
     options = parser.parse_args()
     has_default = options.positives or options.block
     if options.restarts is None:
         options.restarts = CLUSTER_RESTARTS if options.silos > 1 and not has_default and not options.cycles else 0
     try:
-        loaded = [tables.load(path, options.target) for path in options.table]
+        pairs = [tables.load(path, options.target, options.known) for path in options.table]
     except (OSError, ValueError) as error:
         parser.error(f"--table: {error}")
 
+    loaded = [table for table, _ in pairs]
+    options.is_drawn = bool(options.delays or options.known or options.reported < 1)
     rules = {
+        "--reported: expected a fraction above 0, and at most 1": 0 < options.reported <= 1,
+        "--delays excludes --known": not (options.delays and options.known),
+        "--delays, --known, --reported and --backtest exclude --positives, --block, --cycles and --erase": not (
+            (options.is_drawn or options.backtest) and (has_default or options.cycles or options.erase)
+        ),
         "--table: expected files with different names": len({table.name for table in loaded}) == len(loaded),
         "--windows: expected at least 2, and a row for each": 2
         <= options.windows
@@ -86,7 +100,14 @@ def parse_options() -> tuple[argparse.Namespace, list[Table]]:
     }
     for message in (message for message, holds in rules.items() if not holds):
         parser.error(message)
-    return options, loaded
+    return options, [(table, choose_delays(options, table, known)) for table, known in pairs]
+
+
+def choose_delays(options: argparse.Namespace, table: Table, known: pd.Series | None) -> pd.Series:
+    generator = np.random.default_rng(options.seed)
+    if known is not None:
+        return delays.keep_fraction(known, options.reported, generator)
+    return delays.draw(table, options.delays, options.delay, options.reported, generator)
 
 
 def start(options: argparse.Namespace, logs: Path, cleanup: ExitStack) -> Setup:
@@ -107,14 +128,19 @@ def run(replay: Replay) -> Replay:
     return replay
 
 
-def compare_with_references(replay: Replay, prompt: dict[str, float], late: dict[str, float]) -> float:
-    """Prints the losses, and returns the ratio to the best reference that gets its labels without a delay."""
-    loss = replay.table.loss_on(*replay.predictions())
-    print(f"  served {'log loss' if replay.table.classes else 'RMSE'}: {loss:.4g}")
+def compare_with_references(loss: float, prompt: dict[str, float], late: dict[str, float]) -> float:
+    """Prints their losses, and returns the ratio to the best reference that gets its labels without a delay."""
     for title, losses in (("references", prompt), ("with late labels", late)):
         listed = ", ".join(f"{name} {value:.4g}" for name, value in losses.items())
         print(f"  {title}: {listed}; ratio to the best {loss / min(losses.values()):.3f}")
     return loss / min(prompt.values())
+
+
+def compare_with_backtest(replay: Replay, loss: float) -> None:
+    other = replay.measure_backtest()
+    print(f"  backtest: {other:.5g}; ratio to the live replay {other / loss:.4f}")
+    if abs(other / loss - 1) > timeline.MAX_DIFFERENCE:
+        replay.failures.append(f"the backtest's loss differs by more than {timeline.MAX_DIFFERENCE:.0%}")
 
 
 def compare_with_rate(replay: Replay) -> None:
@@ -141,36 +167,42 @@ def compare_with_clean(faulty: Replay, clean: Replay) -> None:
         faulty.failures.append(f"the loss in the other windows is above {MAX_FAULT_RATIO} times that without faults")
 
 
-def replay_table(setup: Setup, table: Table, ratios: list[float]) -> list[Replay]:
+def replay_table(setup: Setup, table: Table, late: pd.Series, ratios: list[float]) -> list[Replay]:
     options = setup.options
     if options.cycles:
-        return [run(Replay(setup, table, table.name, tables.repeat(table, options.cycles, CYCLE_ROWS), {}))]
+        return [run(Replay(setup, table, table.name, tables.repeat(table, options.cycles, CYCLE_ROWS), late, {}))]
 
     windows = tables.cut(table, options.windows)
     with ThreadPoolExecutor(1) as pool:
-        references = pool.map(tables.reference_losses, [table] * 2, [0, options.delay * len(windows[0])])
-        clean = run(Replay(setup, table, table.name, windows, {}))
-    ratio = compare_with_references(clean, *references)
+        late_rows = [] if options.no_references else [0, int(late.max()) * len(windows[0])]
+        references = pool.map(tables.reference_losses, [table] * 2, late_rows)
+        clean = run(Replay(setup, table, table.name, windows, late, {}))
+    loss = table.loss_on(*clean.predictions())
+    print(f"  served {'log loss' if table.classes else 'RMSE'}: {loss:.5g}")
+    if not options.no_references:
+        ratio = compare_with_references(loss, *references)
+        if not (options.positives or options.block or options.is_drawn):
+            ratios.append(ratio)
     if options.positives and not options.block:
         compare_with_rate(clean)
-    if not options.positives and not options.block:
-        ratios.append(ratio)
+    if options.backtest:
+        compare_with_backtest(clean, loss)
     if not options.faults:
         return [clean]
 
     faults = tables.draw_faults(table, len(windows), random.Random(f"{options.seed} {table.name}"))
-    faulty = run(Replay(setup, table, f"{table.name}-faults", windows, faults))
+    faulty = run(Replay(setup, table, f"{table.name}-faults", windows, late, faults))
     compare_with_clean(faulty, clean)
     return [clean, faulty]
 
 
-def replay_tables(setup: Setup, loaded: list[Table]) -> bool:
+def replay_tables(setup: Setup, loaded: list[tuple[Table, pd.Series]]) -> bool:
     """Returns whether every check passed."""
     ratios: list[float] = []
     passed = True
-    for table in loaded:
+    for table, late in loaded:
         try:
-            replays = replay_table(setup, table, ratios)
+            replays = replay_table(setup, table, late, ratios)
             failures = [f"{each.model}: {failure}" for each in replays for failure in each.failures]
         except (StepError, orleansml.OrleansMlError) as error:
             failures = [f"{table.name}: {error}"]

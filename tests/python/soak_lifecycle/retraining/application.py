@@ -65,14 +65,14 @@ class Application:
         return [prediction["probabilities"].get(label, 0) for label in self._table.classes]
 
 
-def find_wrong_rows(batches: list[Batch], stored: pd.DataFrame, columns: list[str]) -> list[str]:
-    """Compares the datasets' outcome rows with what was served and acknowledged."""
+def find_wrong_rows(batches: list[Batch], stored: pd.DataFrame, columns: list[str], waiting: int = 0) -> list[str]:
+    """Compares the datasets' outcome rows with what was served and acknowledged, of which `waiting` are not mature."""
     served = pd.concat([batch.rows.assign(batch=number) for number, batch in enumerate(batches)])
     pairs = stored.drop_duplicates(IDS).merge(served, on=IDS, suffixes=("", " served"))
     surplus = np.bincount(pairs["batch"], minlength=len(batches)) - [batch.expected for batch in batches]
     counts = {
         "rows are duplicates": stored.duplicated(IDS).sum(),
-        "acknowledged outcomes have no row": -surplus.clip(max=0).sum(),
+        "acknowledged outcomes have no row": -surplus.clip(max=0).sum() - waiting,
         "rows have no acknowledged outcome": surplus.clip(min=0).sum() + len(stored.drop_duplicates(IDS)) - len(pairs),
     }
     for name in columns:

@@ -18,7 +18,7 @@ COMPARED = 20
 MIN_CYCLES = BASELINE_ROUND + COMPARED // 2
 ROWS = "rows"
 # The audit log is kept on purpose, and predictions stay for a waiting time that does not pass here.
-UNBOUNDED = ["oml_audit", "oml_quality_prediction"]
+UNBOUNDED = ["oml_audit", "oml_block", "oml_outcome_block", "oml_block_index"]
 SHOWN_PARTS = 6
 SQLITE_SIZES = "SELECT tbl_name, sum(pgsize) FROM dbstat JOIN sqlite_master USING (name) GROUP BY tbl_name"
 POSTGRES_SIZES = "SELECT relname, pg_total_relation_size(relid) FROM pg_stat_user_tables"

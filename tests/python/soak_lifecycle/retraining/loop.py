@@ -11,7 +11,6 @@ from ..api import TASK_TIMEOUT_SECONDS, Api, new_id, require, wait_for
 POLL_SECONDS = 0.1
 # A cycle that is due starts after about a second.
 START_SECONDS = 20
-ONE_CLASS_SECONDS = 2
 NEEDED = re.compile(r"Waiting for outcomes[^:]*: [\d,]+ of ([\d,]*\d)")
 
 
@@ -42,9 +41,7 @@ class Loop:
             if is_due(status) and waited > START_SECONDS:
                 self.missed_starts += 1
                 return False
-            # While all new outcomes are alike, the status does not say how many start a cycle.
-            patience = POLL_SECONDS / 2 if NEEDED.search(status["summary"]) else ONE_CLASS_SECONDS
-            if not is_due(status) and waited > patience:
+            if not is_due(status) and waited > POLL_SECONDS / 2:
                 return False
             time.sleep(POLL_SECONDS)
         return True

@@ -22,6 +22,7 @@ from .application import IDS, Application, Batch, find_wrong_rows
 from .costs import CYCLE_ROWS, Costs
 from .loop import Loop
 from .tables import KEY, PERSON, rarer_class
+from .timeline import KNOWN, TIME, Timeline
 
 PERSONS = 25
 AFTER_PREDICTION = "after a prediction"
@@ -74,7 +75,17 @@ class Restarts:
 
 
 class Replay:
-    def __init__(self, setup: Setup, table: Table, model: str, windows: list[pd.DataFrame], faults: dict[int, Fault]):
+    """`delays` has the number of windows by which each of the table's outcomes is late, or NaN for never."""
+
+    def __init__(
+        self,
+        setup: Setup,
+        table: Table,
+        model: str,
+        windows: list[pd.DataFrame],
+        delays: pd.Series,
+        faults: dict[int, Fault],
+    ):
         self.table, self.model, self.windows, self.faults = table, model, windows, faults
         self.failures: list[str] = []
         self.notes: list[str] = []
@@ -85,6 +96,9 @@ class Replay:
         self._costs = Costs(setup.cluster, setup.operator) if setup.options.cycles else None
         self._has_default = bool(setup.options.positives or setup.options.block)
         self._columns = table.inputs + [KEY] * setup.options.positives + [PERSON] * setup.options.erase
+        self._delays = delays
+        self._steps = len(windows) + int(delays.fillna(0).max())
+        self._timeline = Timeline(table, delays, len(windows[0]), setup.options.pace) if setup.options.backtest else None
         self._dropped: list[str] = []
         self._served: list[pd.DataFrame] = []
         self._predicted: list[np.ndarray] = []
@@ -96,7 +110,7 @@ class Replay:
     def run(self) -> "Replay":
         self._train()
         loop = Loop(self._setup.operator, self.model, self._choose_policy())
-        for step in range(len(self.windows) + self._options.delay):
+        for step in range(self._steps):
             self._take_step(step, loop)
 
         if self._has_default:
@@ -111,11 +125,29 @@ class Replay:
         is_scored = rows.index >= self.table.periods()[2].index[0]
         return rows[is_scored], np.concatenate(self._predicted)[is_scored]
 
+    def measure_backtest(self) -> float:
+        """Returns the loss of a backtest on the rows of `predictions`."""
+        assert self._timeline
+        rows = self.predictions()[0]
+        served = self._timeline.backtest(self._setup.client, self.model).loc[rows.index, "served"]
+        if self.table.classes is None:
+            return self.table.loss_on(rows, served.to_numpy())
+        if len(self.table.classes) == 2:
+            # The positive class is the one whose probability agrees with the live one.
+            live = self.predictions()[1]
+            positive = self.table.classes[np.abs(live - served.to_numpy()[:, None]).mean(axis=0).argmin()]
+            served = served.where(rows[TARGET] == positive, 1 - served)
+        return float(-np.log(served.clip(1e-15)).mean())
+
     def _train(self) -> None:
-        first = self._identify(self.table.periods()[0])
         kept = [PERSON] * self._options.erase
-        self._setup.client.import_dataset(self.model, first[[*self.table.inputs, *kept, TARGET]])
-        config = {
+        first = self._identify(self.table.periods()[0])[[*self.table.inputs, *kept, TARGET]]
+        times: dict[str, Any] = {}
+        if self._timeline:
+            first, kept = self._timeline.first_table(), [TIME]
+            times = {"time": TIME, "outcomes": {"known_at": KNOWN}}
+        self._setup.client.import_dataset(self.model, first)
+        config = times | {
             "model": self.model,
             "dataset": self.model,
             "model_type": "trees",
@@ -155,8 +187,8 @@ class Replay:
             self._restarts.after_prediction(step)
         if self._options.erase and step == len(self.windows) // 2:
             self._erase()
-        if step >= self._options.delay:
-            self._report(self._served[step - self._options.delay])
+        if len(due := self._find_due(step)):
+            self._report(due)
             self._restarts.after_report(step, loop)
 
         if self._has_default:
@@ -165,16 +197,25 @@ class Replay:
             time.sleep(max(0, start + self._options.pace - time.monotonic()))
         else:
             loop.settle()
+        if self._timeline:
+            time.sleep(max(0, start + self._options.pace - time.monotonic()))
         self._setup.cluster.start_missing()
         self._note_parents()
         if self._costs and step >= self._options.delay:
-            self._costs.note_cycle(loop, is_last=step == len(self.windows) + self._options.delay - 1)
+            self._costs.note_cycle(loop, is_last=step == self._steps - 1)
+
+    def _find_due(self, step: int) -> pd.DataFrame:
+        recent = pd.concat(self._served[max(0, step - (self._steps - len(self.windows))) :])
+        delays = self._delays.to_numpy()[recent.index % len(self._delays)]
+        return recent[recent["window"] + delays == step]
 
     def _predict(self, window: int) -> None:
         rows = self._identify(self.windows[window]).assign(window=window, blocked=False)
         if window in self.faults:
             rows = self.faults[window].apply(rows)
         served, predicted = self._application.predict(rows, self._columns)
+        if self._timeline:
+            self._timeline.note(TIME, rows)
         if self._options.block:
             risk = pd.Series(predicted[:, self.table.classes.index(rarer_class(self.table))], served.index)
             served["blocked"] = risk.rank(method="first", ascending=False) <= self._options.block * len(served)
@@ -192,6 +233,8 @@ class Replay:
             self._application.batches.append(Batch(silent, len(silent)))
             rows = rows.drop(silent.index)
         self._application.report(rows, by_key=self._options.positives)
+        if self._timeline:
+            self._timeline.note(KNOWN, rows)
 
     def _report_of_erased(self, rows: pd.DataFrame) -> None:
         unknown = self._application.report(rows)
@@ -224,8 +267,10 @@ class Replay:
         everything = pd.concat([client.export_dataset(name) for name in names], ignore_index=True)
         stored = everything.dropna(subset=IDS[0])
         compared = [name for name in [*self._columns, TARGET] if name not in self._dropped]
-        self.failures += loop.errors + find_wrong_rows(self._application.batches, stored, compared)
-        if len(stored) != status["rows"] + status["heldRows"] or status["pendingOutcomes"]:
+        # The last outcomes may be a selection, which waits for others that never come.
+        waiting = status["pendingOutcomes"] + status.get("waitingOutcomes", 0) if self._options.is_drawn else 0
+        self.failures += loop.errors + find_wrong_rows(self._application.batches, stored, compared, waiting)
+        if len(stored) != status["rows"] + status["heldRows"] or status["pendingOutcomes"] > waiting:
             self.failures.append(f"the datasets have {len(stored):,} outcome rows, but the status is {status}")
 
         served = pd.concat(self._served)

@@ -13,22 +13,26 @@ from bench_increments.tables import TARGET, Table, numbered
 from bench_monitoring import tables as monitored
 from bench_monitoring.faults import Fault, faults_of
 
+from . import delays, timeline
+
 KEY = "case_key"
 PERSON = "person"
-RESERVED = [TARGET, monitored.TIME, KEY, PERSON]
+RESERVED = [TARGET, monitored.TIME, KEY, PERSON, timeline.TIME, timeline.KNOWN]
 INPUT_FAULTS = ["Fahrenheit", "cents", "-9999", "frozen", "swapped", "upper case", "UTC", "shifted"]
 FAULTY_FRACTION = 0.1
 PROBE_ROWS = 300
 
 
-def load(path: Path, target: str) -> Table:
-    """Leaves out rows with missing values, which the references do not take."""
-    rows = pd.read_csv(path).dropna()
-    if target not in rows:
-        raise ValueError(f"expected a column '{target}' in {path}, got {', '.join(rows)}")
+def load(path: Path, target: str, known: str | None) -> tuple[Table, pd.Series | None]:
+    """Returns a table and its column of delays. Leaves out rows with missing values, which the references do not take."""
+    rows = pd.read_csv(path)
+    if missing := [name for name in (target, known) if name and name not in rows]:
+        raise ValueError(f"expected a column '{missing[0]}' in {path}, got {', '.join(rows)}")
+    rows = rows.dropna(subset=[name for name in rows if name != known]).reset_index(drop=True)
+    late = delays.check(rows.pop(known)) if known else None
     rows = rows.astype(dict.fromkeys(rows.select_dtypes(bool), str))
     names = {name: f"{name}_input" for name in RESERVED} | {target: TARGET}
-    return numbered(re.sub("[^a-z0-9]+", "-", path.stem.lower()), rows.rename(columns=names))
+    return numbered(re.sub("[^a-z0-9]+", "-", path.stem.lower()), rows.rename(columns=names)), late
 
 
 def cut(table: Table, count: int) -> list[pd.DataFrame]:

@@ -29,6 +29,7 @@ internal static class VocabularyPlanner
             && (
                 config.Trainer.Optimizer.Kind is OptimizerKind.Newton
                 || config.CrossValidation is not null
+                || config.SecondFit is SecondFit.Validation
             );
         var validation =
             isRefitted && config.Refit is not true ? columns.ValidationOf(column.Name) : null;

@@ -111,7 +111,7 @@ internal static class RowScales
         foreach (var output in config.Outputs)
         {
             if (output.SampleWeight is { } weight)
-                yield return $"The loss of '{output.Name}' weights each row by '{weight}'. Other metrics, tuned thresholds and comparisons count all rows equally.";
+                yield return $"The loss of '{output.Name}' weights each row by '{weight}', as comparisons do. The run's other metrics and tuned thresholds count all rows equally.";
             if (output.Exposure is { } exposure)
                 yield return $"'{output.Name}' is predicted as a rate times '{exposure}', which requests must include; send 1 to get the rate. The baseline ignores the exposure.";
         }

@@ -4,6 +4,7 @@ using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Times;
 using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
@@ -91,14 +92,35 @@ internal static class AllInputs
             if (choice.Name != choice.Column)
                 keys.Add(Text("column", choice.Column));
             keys.Add(Text("type", $"{choice.Type}".ToLowerInvariant()));
+            if (FindCycles(choice) is { } cycles)
+            {
+                var names = cycles.Select(cycle => Word($"{cycle}".ToLowerInvariant()));
+                keys.Add(
+                    new(
+                        Word("preprocessing"),
+                        new MappingNode(
+                            line,
+                            column,
+                            [new(Word("cycles"), new SequenceNode(line, column, [.. names]))]
+                        )
+                    )
+                );
+            }
             return new MappingNode(line, column, keys);
         }
 
+        // A warm start keeps the transform of its version, and a run of other defaults that of its checkpoints.
+        IReadOnlyList<DateCycle>? FindCycles(ColumnChoice choice) =>
+            choice.Type is FeatureType.Date
+            && inherited?.ContainsKey(choice.Column) is not true
+            && config.HasCurrentDefaults
+                ? OrderingTimes.FindCycles(choice.Column, config, dataset)
+                : null;
+
+        ScalarNode Word(string text) => new(line, column, text, Quoted: false);
+
         KeyValuePair<ScalarNode, DocumentNode> Text(string key, string value) =>
-            new(
-                new(line, column, key, Quoted: false),
-                new ScalarNode(line, column, value, Quoted: true)
-            );
+            new(Word(key), new ScalarNode(line, column, value, Quoted: true));
     }
 
     private static IReadOnlyList<ColumnChoice> Choose(
@@ -119,6 +141,7 @@ internal static class AllInputs
                     .Outputs.SelectMany(output =>
                         new[] { output.Column, output.SampleWeight, output.Exposure }
                     )
+                    .Append(config.Outcomes?.KnownAt)
                     .OfType<string>(),
             ],
             reserved,

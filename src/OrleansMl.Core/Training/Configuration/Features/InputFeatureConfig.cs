@@ -48,6 +48,7 @@ public sealed record InputFeatureConfig
     [Key("How the vector's elements are scaled.", For = "vector", As = typeof(VectorPreprocessing))]
     [Key("How the rows of a batch are padded.", For = "tensor", As = typeof(TensorPreprocessing))]
     [Key("How the vocabulary of tags is built.", For = "tags", As = typeof(TagPreprocessing))]
+    [Key("Which parts of a date are read.", For = "date", As = typeof(DatePreprocessing))]
     [Key("How text is vectorized.", For = "text", As = typeof(TextPreprocessing))]
     public PreprocessingConfig Preprocessing { get; init; } =
         new() { Missing = MissingValueKind.Mean };

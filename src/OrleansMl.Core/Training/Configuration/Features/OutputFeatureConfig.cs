@@ -189,7 +189,7 @@ public sealed record OutputFeatureConfig
     public bool? Repeats { get; init; }
 
     [Key(
-        "The rows that count as interest. The others only count as seen.",
+        "The rows that count as interest. The others reject their item, as low ratings do, unless they often precede interest, as views do.",
         For = "recommendation",
         Unset = "all rows"
     )]
@@ -317,12 +317,13 @@ public sealed record OutputFeatureConfig
     [Range(0.5, 0.99)]
     public double Interval { get; init; } = 0.8;
 
-    /// <summary>Forecast: the meaning of a step without a row.</summary>
+    /// <summary>Forecast: the meaning of a step without a row; null for the default.</summary>
     [Key(
         "The value of a step without a row. Use 'zero' if the table lists only the steps with sales or events.",
-        For = "forecast"
+        For = "forecast",
+        Unset = "zero if 'step' sums the rows and no column is known; otherwise missing, but many gaps are rejected"
     )]
-    public GapValue Gaps { get; init; }
+    public GapValue? Gaps { get; init; }
 
     /// <summary>Forecast: how rows of one series and time are merged.</summary>
     [Key("How to merge several rows of one series and time.", For = "forecast")]

@@ -36,7 +36,7 @@ public sealed record ThresholdConfig
 
     /// <summary>The cost of a false positive.</summary>
     [Key(
-        "The cost of one false positive. The threshold is tuned for the lowest total cost.",
+        "The cost of one false positive. The threshold is tuned for the lowest expected cost.",
         Unset = "1 if false_negative_cost is set"
     )]
     [Range(0, 1e12, Above = true)]
@@ -44,7 +44,7 @@ public sealed record ThresholdConfig
 
     /// <summary>The cost of a false negative.</summary>
     [Key(
-        "The cost of one false negative. The threshold is tuned for the lowest total cost.",
+        "The cost of one false negative. The threshold is tuned for the lowest expected cost.",
         Unset = "1 if false_positive_cost is set"
     )]
     [Range(0, 1e12, Above = true)]

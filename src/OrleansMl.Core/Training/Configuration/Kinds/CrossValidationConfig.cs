@@ -34,10 +34,13 @@ public sealed record CrossValidationConfig
     /// <summary>The time column.</summary>
     [Key(
         "A date or number column. Each fold is scored by a model trained on earlier rows only.",
-        Unset = "the dataset's time column, if it has one; else the folds are random and stratified by class"
+        Unset = "the dataset's time column, or else the configuration's 'time'; without either, the folds are random and stratified by class"
     )]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string? Time { get; init; }
+
+    /// <summary>Whether nobody asked for folds by <see cref="Time"/>, so that too few distinct times are no error. Planning sets it.</summary>
+    public bool IsTimeOptional { get; init; }
 
     /// <summary>The size of the sample that the folds are formed from.</summary>
     [Key(

@@ -1,13 +1,14 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Configuration.Times;
 
 namespace OrleansMl.Core.Training.Configuration.Kinds;
 
 /// <summary>Fits a cross-validation to its dataset.</summary>
 internal static class CrossValidationPlanner
 {
-    /// <summary>Fills in the dataset's time and group columns where the configuration names none, and reports unusable columns.</summary>
+    /// <summary>Fills in the time and group columns where the section names none, and reports unusable columns.</summary>
     public static CrossValidationConfig? Plan(
         TrainingConfig training,
         DatasetManifest dataset,
@@ -31,10 +32,12 @@ internal static class CrossValidationPlanner
         var rows = dataset
             .Statistics.Where(split => split.Split != "test")
             .Sum(split => split.Rows);
+        var implied = config.Time is null ? OrderingTimes.FindForFolds(training, dataset) : null;
         return config with
         {
             MaxRows = config.MaxRows < rows ? config.MaxRows : null,
-            Time = config.Time ?? dataset.Splits.Time,
+            Time = config.Time ?? dataset.Splits.Time ?? implied,
+            IsTimeOptional = implied is not null,
             Group = config.Group ?? dataset.Splits.Group,
         };
     }

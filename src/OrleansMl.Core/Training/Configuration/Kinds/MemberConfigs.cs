@@ -24,6 +24,7 @@ internal static class MemberConfigs
             Combiner = keys.Combiner,
             Trainer = keys.Trainer,
             Members = [],
+            IsMember = true,
             Places = config
                 .Places.Where(place => !PerMemberKeys.Contains(place.Key.Split('.', '[')[0]))
                 .Concat(

@@ -41,6 +41,11 @@ public sealed record TreesConfig
     [Range(0, 1, Above = true)]
     public double FeatureFraction { get; init; } = 1;
 
+    /// <summary>The fraction of a tree's features sampled per split.</summary>
+    [Key("Fraction of a tree's inputs that each split may use.")]
+    [Range(0, 1, Above = true)]
+    public double FeatureFractionBynode { get; init; } = 1;
+
     /// <summary>The fraction of rows sampled per tree.</summary>
     [Key("Fraction of the rows that each tree is trained on.")]
     [Range(0, 1, Above = true)]
@@ -87,6 +92,13 @@ public sealed record TreesConfig
     [Range(1, 1_000_000_000)]
     public int MinDataPerGroup { get; init; } = 100;
 
+    /// <summary>The most categories of an input whose splits separate one category from the others.</summary>
+    [Key(
+        "If a categorical input has at most this many values, a split separates one value from the others instead of forming two groups."
+    )]
+    [Range(1, 65_535)]
+    public int MaxCatToOnehot { get; init; } = 4;
+
     /// <summary>The monotone constraint per input: 1, -1 or 0.</summary>
     [Key(
         "Monotone constraints, keyed by input or column name. With 1, a larger input value never lowers the prediction. With -1, a larger input value never raises the prediction. Categorical inputs cannot be constrained. The quantile and mean_absolute losses do not support constraints.",
@@ -104,6 +116,10 @@ public sealed record TreesConfig
     )]
     [Range(1, 10_000)]
     public int? EarlyStoppingRounds { get; init; }
+
+    /// <summary>For trees that chose their own size: the leaves of the trees that updates and warm starts add. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? LaterLeaves { get; init; }
 
     /// <summary>Returns an input's monotone constraint, which is given by its name or by its column; 0 if it has none.</summary>
     public int DirectionOf(string name, string column) =>

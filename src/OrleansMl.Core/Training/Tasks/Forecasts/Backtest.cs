@@ -67,7 +67,8 @@ public sealed class Backtest
                     scale,
                     effects.Factor * window.Spread(step),
                     series.Floor,
-                    series.IsIntermittent
+                    series.IsIntermittent,
+                    series.FindInterval(step)?.Widen(series.KnownAt(origin.Position + step))
                 );
             }
         }
@@ -127,7 +128,9 @@ public sealed class Backtest
                 seeksMean: isIntermittent
             )
         );
-        var varying = Array.FindAll(ofFold, i => Points[i].Spread > 0);
+        var varying = Prefer(Array.FindAll(ofFold, i => Points[i].Spread > 0), point =>
+            point.Empirical is null
+        );
         return Calibrate(blend, Prefer(varying, point => point.IsIntermittent == isIntermittent));
 
         int[] Prefer(int[] points, Predicate<Point> condition) =>
@@ -242,6 +245,7 @@ public sealed class Backtest
     /// <summary>A scored value.</summary>
     /// <param name="Origin">The position among the origins.</param>
     /// <param name="Scale">The unit in which the weights are fitted: the mean absolute seasonal change before the origin. It is 0 or NaN if that is undefined.</param>
+    /// <param name="Empirical">The interval of a value that is often 0; null if the errors give the interval.</param>
     [StructLayout(LayoutKind.Auto)]
     internal readonly record struct Point(
         int Origin,
@@ -250,6 +254,7 @@ public sealed class Backtest
         double Scale,
         double Spread,
         double Floor,
-        bool IsIntermittent
+        bool IsIntermittent,
+        EmpiricalInterval? Empirical
     );
 }

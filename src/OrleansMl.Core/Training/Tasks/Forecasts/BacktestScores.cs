@@ -33,10 +33,10 @@ public sealed class BacktestScores
             var blend = combinationOf(backtest.Origins[point.Origin].Fold)
                 .For(point.IsIntermittent);
             _forecasts[i] = backtest.Combine(blend, i);
-            _intervals[i] = (
-                Math.Max(point.Floor, _forecasts[i] + (point.Spread * blend.Lower[point.Step - 1])),
-                _forecasts[i] + (point.Spread * blend.Upper[point.Step - 1])
-            );
+            var lower = _forecasts[i] + (point.Spread * blend.Lower[point.Step - 1]);
+            var upper = _forecasts[i] + (point.Spread * blend.Upper[point.Step - 1]);
+            _intervals[i] = point.Empirical?.EndsOf(_forecasts[i], upper)
+                ?? (Math.Max(point.Floor, lower), upper);
         }
     }
 
@@ -77,11 +77,15 @@ public sealed class BacktestScores
     public TrainingWarning? FindWarning(ForecastPlan plan, Evaluation evaluation)
     {
         var covered = evaluation.Metrics[ForecastTask.Coverage.Name];
+
+        // An interval that ends at 0 or at a small count covers all values that equal it.
+        var coversTies =
+            covered > plan.Interval && Array.Exists(_points, point => point.Empirical is not null);
         var message =
             evaluation.Split != "test"
             && _backtest.Origins.DistinctBy(origin => origin.Fold).Count() < 2
                 ? "There is only one backtest window, which both chose and scored the weights and the intervals, so the scores and the coverage are too optimistic. Add history, or shorten the horizon."
-            : CoverageCheck.IsFarOff(covered, plan.Interval, evaluation.Examples)
+            : !coversTies && CoverageCheck.IsFarOff(covered, plan.Interval, evaluation.Examples)
                 ? $"The {100 * plan.Interval:0.#}% intervals cover {100 * covered:0.#}% of the {evaluation.Examples:N0} {evaluation.Split} values. The size of the errors changes over time, or many values are equal."
             : null;
         return message is null

@@ -21,8 +21,11 @@ public sealed class ForecastEvaluator(string output) : TaskEvaluator
     public override EvaluationUnit Unit => EvaluationUnit.Series;
 
     // A constant series has no scale.
-    public override IReadOnlyList<MetricInfo> Deciding { get; } =
-    [ForecastTask.Mase, CommonMetrics.Mae];
+    public override IReadOnlyList<MetricInfo> Deciding =>
+        IsIntermittent ? [CommonMetrics.Rmse] : [ForecastTask.Mase, CommonMetrics.Mae];
+
+    /// <summary>Whether most series are intermittent. Absolute errors would then favor a forecast of 0.</summary>
+    public bool IsIntermittent { get; init; }
 
     public override string ExpectedTruth => "a number";
 

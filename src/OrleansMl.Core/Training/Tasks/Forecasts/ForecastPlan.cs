@@ -36,6 +36,9 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
 
     public GapValue Gaps { get; init; }
 
+    /// <summary>Whether nothing says that gaps are unknown rather than 0, so that a forecast must not depend on that.</summary>
+    public bool AssumesGaps { get; init; }
+
     public DuplicateRule Duplicates { get; init; }
 
     /// <summary>The configured step, or null.</summary>
@@ -57,6 +60,9 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
     /// sets it, but a stored model may have the shorter input.
     /// </summary>
     public bool AdjustsSeries { get; init; }
+
+    /// <summary>Whether the history input ends with the interval of a step that is often 0. It needs <see cref="AdjustsSeries"/>.</summary>
+    public bool HasEmpiricalIntervals { get; init; }
 
     /// <summary>Whether each daily or weekly series is searched for a <see cref="YearlySeason"/>.</summary>
     public bool HasYearlySeason { get; init; }
@@ -109,6 +115,8 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
                         ?? []
                 )
             );
+        if (HasEmpiricalIntervals)
+            meaning += $"/{BitConverter.DoubleToInt64Bits(Interval):x}";
         return $"history_{XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(meaning)):x8}";
     }
 
@@ -121,6 +129,10 @@ public sealed record ForecastPlan(IReadOnlyList<TensorSignature> Keys, string Ta
         && Grid!.Unit == other.Grid!.Unit
         && Grid.Step == other.Grid.Step
         && Grid.OffsetOf(other.Grid) is not null;
+
+    /// <summary>Returns whether another plan turns the same rows into the same values.</summary>
+    public bool ReadsRowsLike(ForecastPlan other) =>
+        Gaps == other.Gaps && Duplicates == other.Duplicates;
 
     /// <summary>Returns the keys that hold the time.</summary>
     public IReadOnlyList<TensorSignature> TimeInputs() =>

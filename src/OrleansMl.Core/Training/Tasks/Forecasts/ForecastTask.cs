@@ -241,6 +241,12 @@ internal sealed class ForecastTask : TableTask
         var named = ForecastMethods
             .All.Where(method => output.Methods.Contains(ForecastMethods.KeyOf(method)))
             .ToList();
+        var duplicates =
+            output.Step is null || config.HasKey($"{Path}.duplicates")
+                ? output.Duplicates
+                : DuplicateRule.Sum;
+        var gaps = output.Gaps
+            ?? (config.HasCurrentDefaults ? InferGaps(output, duplicates) : GapValue.Missing);
         return new HeadPlan
         {
             Name = output.Name,
@@ -253,15 +259,14 @@ internal sealed class ForecastTask : TableTask
             {
                 Interval = output.Interval,
                 AdjustsSeries = true,
+                HasEmpiricalIntervals = config.HasCurrentDefaults,
                 Methods = named.Count > 0 ? named : [.. ForecastMethods.All],
                 Seasons = output.Seasons,
                 Lags = output.Lags,
                 Backtests = output.Backtests,
-                Gaps = output.Gaps,
-                Duplicates =
-                    output.Step is null || config.HasKey($"{Path}.duplicates")
-                        ? output.Duplicates
-                        : DuplicateRule.Sum,
+                Gaps = gaps ?? GapValue.Missing,
+                AssumesGaps = gaps is null,
+                Duplicates = duplicates,
                 Step = output.Step,
                 TimeZone = output.TimeZone,
                 ImportedTimeZone = columns.TimeZoneOf(keys[0]),
@@ -318,6 +323,15 @@ internal sealed class ForecastTask : TableTask
             return usual;
         }
     }
+
+    /// <summary>The sum of no rows is 0, and their mean is unknown. A step without rows has no known columns either, so it cannot be filled.</summary>
+    private static GapValue? InferGaps(OutputFeatureConfig output, DuplicateRule duplicates) =>
+        (output.Step, duplicates) switch
+        {
+            (not null, DuplicateRule.Sum) when output.Known.Count == 0 => GapValue.Zero,
+            (not null, DuplicateRule.Mean or DuplicateRule.Last) => GapValue.Missing,
+            _ => null,
+        };
 
     private static IEnumerable<string> ColumnsOf(OutputFeatureConfig output) =>
         output.Time.Concat(output.Series).Concat(output.Known);

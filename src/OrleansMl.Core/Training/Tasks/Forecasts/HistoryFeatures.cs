@@ -8,7 +8,7 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts;
 /// <summary>
 /// Computes the input that a forecast's graph takes in place of a row's history. A row has the step, the note and the spread, then the
 /// forecast of each local method or the anchor, scale and features of each tree method. With <see cref="ForecastPlan.AdjustsSeries"/>, the
-/// floor, the intermittency and the <see cref="KnownEffects"/> follow. Not thread-safe.
+/// floor, the intermittency and the <see cref="KnownEffects"/> follow, and then any empirical interval. Not thread-safe.
 /// </summary>
 /// <param name="plan">The trained plan.</param>
 /// <param name="table">The series.</param>
@@ -27,6 +27,7 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
     public const int Spread = 2;
 
     private const int FirstForecast = 3;
+    private const int IntervalWidth = 4;
     private const int MinHistorySteps = 8;
 
     private readonly TimeGrid _grid = plan.Grid!;
@@ -62,7 +63,7 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
     /// <summary>Returns the number of values per row.</summary>
     public static int WidthOf(ForecastPlan plan) =>
         plan.AdjustsSeries
-            ? EffectsOf(plan) + KnownEffects.WidthOf(plan)
+            ? IntervalOf(plan).IsSet + (plan.HasEmpiricalIntervals ? IntervalWidth : 0)
             : PositionOf(ForecastMethod.TreesOnDifferences + 1, plan);
 
     /// <summary>Returns the position of the lowest forecast.</summary>
@@ -73,6 +74,13 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
 
     /// <summary>Returns the position of the block of <see cref="KnownEffects"/>.</summary>
     public static int EffectsOf(ForecastPlan plan) => IntermittencyOf(plan) + 1;
+
+    /// <summary>Returns the positions of the value that is 1 for a row with an empirical interval, and of that interval.</summary>
+    public static (int IsSet, int Lower, int Upper, int Surge) IntervalOf(ForecastPlan plan)
+    {
+        var first = EffectsOf(plan) + KnownEffects.WidthOf(plan);
+        return (first, first + 1, first + 2, first + 3);
+    }
 
     /// <summary>Returns the position of a local method's forecast, or of a tree method's anchor.</summary>
     public static int PositionOf(ForecastMethod method, ForecastPlan plan) =>
@@ -177,6 +185,13 @@ public sealed class HistoryFeatures(ForecastPlan plan, SeriesTable table)
             row[FloorOf(plan)] = Math.Max(double.MinValue, series.Floor);
             row[IntermittencyOf(plan)] = series.IsIntermittent ? 1 : 0;
             series.Known?.Write(row[EffectsOf(plan)..]);
+        }
+
+        if (remark is not Remark.New && series.FindInterval(step) is { } interval)
+        {
+            var positions = IntervalOf(plan);
+            row[positions.IsSet] = 1;
+            (row[positions.Lower], row[positions.Upper], row[positions.Surge]) = interval;
         }
 
         foreach (var method in _methods)

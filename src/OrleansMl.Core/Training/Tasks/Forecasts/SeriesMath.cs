@@ -18,6 +18,10 @@ internal static class SeriesMath
     public static double MeanDistance(ReadOnlySpan<double> values, double center) =>
         MeanOf(values, center, isDistance: true);
 
+    /// <summary>Returns the mean absolute value of those that are not 0; 0 if all are.</summary>
+    public static double MeanSize(double[] values) =>
+        values.Select(Math.Abs).Where(size => size > 0).DefaultIfEmpty().Average();
+
     /// <summary>Returns the mean absolute difference between values that are <paramref name="lag"/> steps apart.</summary>
     public static double MeanChange(ReadOnlySpan<double> values, int lag)
     {

@@ -411,8 +411,6 @@ public sealed class SeriesReader(ForecastPlan plan)
         if (_lateSeries > 0)
             yield return $"Not filled with 0 at the end, because the latest rows seem to be late: {_lateSeries:N0} series.";
         if (_gaps > 0)
-            yield return plan.Gaps is GapValue.Zero
-                ? $"{_gaps:N0} of {_steps:N0} steps have no value, and count as 0."
-                : $"{_gaps:N0} of {_steps:N0} steps have no value, and count as unknown. If a missing row means 0, as in a list of sales, set 'gaps: zero' (--gaps zero).";
+            yield return $"{_gaps:N0} of {_steps:N0} steps have no value, and count as {(plan.Gaps is GapValue.Zero ? "0" : "unknown")}.";
     }
 }

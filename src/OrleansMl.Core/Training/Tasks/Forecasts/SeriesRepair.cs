@@ -15,6 +15,10 @@ internal sealed class SeriesRepair(
 )
 {
     private const string IncompleteEnd = "Left out until the last step is complete";
+    private const string Conflicting =
+        "Treated as unknown, because the same import has another value for that time, and 'duplicates' is not set";
+    private const string Rewritten =
+        "Left out, because an append changed most earlier values, as with another unit. Append the right values, or retrain with 'duplicates: last'";
 
     private readonly List<SeriesNote> _notes = [];
     private readonly Dictionary<string, (long Rows, long Time)> _totals = [];
@@ -64,8 +68,7 @@ internal sealed class SeriesRepair(
         var codes = cleared.ConvertAll(position => rows[position]);
         foreach (var position in cleared)
             rows[position] = rows[position] with { Value = double.NaN };
-        if (cleared.Count > 0)
-            rows.RemoveRange(0, rows.FindIndex(row => !double.IsNaN(row.Value)));
+        rows.RemoveRange(0, rows.TakeWhile(row => double.IsNaN(row.Value)).Count());
 
         foreach (var same in codes.GroupBy(row => row.Value))
             Note(
@@ -147,8 +150,10 @@ internal sealed class SeriesRepair(
     {
         List<Observation> kept = new(rows.Count);
         List<Observation> corrections = [];
-        List<Observation> repeats = [];
-        var contradictions = 0;
+        List<Observation> conflicts = [];
+        List<int> contradictions = [];
+        var isRejected = plan.Duplicates is DuplicateRule.Reject;
+        var repeats = 0;
         long? previous = null;
         var sameStep = 0;
         foreach (var row in rows)
@@ -156,7 +161,6 @@ internal sealed class SeriesRepair(
             var index = grid.IndexOf(row.Time);
             sameStep = index is not null && index == previous ? sameStep + 1 : 0;
             previous = index;
-            var isRejected = plan.Duplicates is DuplicateRule.Reject;
             if (sameStep == 0 || (sameStep == 1 && isRejected && MayRepeat(row.Time, grid)))
             {
                 kept.Add(row);
@@ -170,35 +174,51 @@ internal sealed class SeriesRepair(
                 if (row.Value != earlier.Value)
                     corrections.Add(kept[^1]);
                 if (SeriesMath.Contradict(row.Value, earlier.Value))
-                    contradictions++;
+                    contradictions.Add(kept[^1].Import);
             }
             else if (isRejected && trainedOn is not null)
             {
-                kept[^1] = row;
-                repeats.Add(row);
+                repeats++;
+                if (row.Value != earlier.Value)
+                {
+                    kept[^1] = row with { Value = double.NaN };
+                    conflicts.Add(row);
+                }
             }
             else
                 kept.Add(row);
         }
 
         // Files that disagree on most times are different series, which training asks the user to name.
-        var isRewritten = contradictions >= StrayRows.MinValues && 2 * contradictions > kept.Count;
-        if (isRewritten && trainedOn is null)
+        if (trainedOn is null && IsRewrite(contradictions.Count))
             return;
+
+        int[] rewrites =
+        [
+            .. contradictions
+                .CountBy(import => import)
+                .Where(each => isRejected && IsRewrite(each.Value))
+                .Select(each => each.Key)
+                .Order(),
+        ];
+        if (rewrites is [var first, ..])
+        {
+            // Later imports probably have the new unit too, until one rewrites the values again.
+            var end = rewrites is [_, var next, ..] ? next : int.MaxValue;
+            var skipped = Remove(rows, row => row.Import >= first && row.Import < end);
+            if (end == int.MaxValue)
+                Report(key, rows, skipped, Rewritten);
+            Correct(key, rows);
+            return;
+        }
 
         rows.Clear();
         rows.AddRange(kept);
-        Misfits += repeats.Count;
-        Report(key, rows, repeats, "Used in place of a row with the same time in the same import");
-        Report(
-            key,
-            rows,
-            corrections,
-            isRewritten
-                ? "Most earlier values were replaced by very different ones, as if the unit had changed"
-                : "Used as a correction of an earlier value",
-            isRoutine: !isRewritten
-        );
+        Misfits += repeats;
+        Report(key, rows, conflicts, Conflicting);
+        Report(key, rows, corrections, "Used as a correction of an earlier value", isRoutine: true);
+
+        bool IsRewrite(int changed) => changed >= StrayRows.MinValues && 2 * changed > kept.Count;
     }
 
     /// <summary>Returns the positions of the sentinel values, and the rows with -1 that may be returns instead.</summary>
@@ -210,7 +230,7 @@ internal sealed class SeriesRepair(
             return ([], []);
 
         var others = rows.Select(row => row.Value)
-            .Where(value => !Sentinels.Include(value))
+            .Where(value => !Sentinels.Include(value) && !double.IsNaN(value))
             .ToList();
         if (others.Count < StrayRows.MinValues || 2 * others.Count < rows.Count)
             return ([], []);

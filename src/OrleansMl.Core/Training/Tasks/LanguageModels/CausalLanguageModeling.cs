@@ -24,6 +24,11 @@ public sealed record CausalLanguageModeling(string Tensor) : Objective(Tensor)
                 "type",
                 $"{request.Start.Version} is not a causal language model with a tokenizer. Deploy it with tokenizer=, or import its Hugging Face folder."
             );
+        if (tokens.Tokenizer?.Template.Suffix.Count > 0)
+            return request.Reject(
+                "type",
+                $"{request.Start.Version} appends an end token to every prompt, so its predictions would continue a finished text. Import the model again, without text.add_eos_token."
+            );
         if (request.FindTarget(FeatureType.Text) is not { } text)
             return null;
 
@@ -43,10 +48,6 @@ public sealed record CausalLanguageModeling(string Tensor) : Objective(Tensor)
         request.Notes.Add(
             $"The model learns to predict the tokens of '{text.Name}'{(model.EndId is null ? "" : " and an end token")}{context}. Examples are truncated to {tokens.MaxTokens:N0} tokens."
         );
-        if (tokens.Tokenizer?.Template.Suffix.Count > 0)
-            request.Notes.Add(
-                $"Warning: {request.Start.Version} appends an end token to every prompt, but training does not, so predictions will continue a finished text. Import the model again, without text.add_eos_token."
-            );
 
         return new PlannedObjective(
             new CausalLanguageModeling(model.Logits),

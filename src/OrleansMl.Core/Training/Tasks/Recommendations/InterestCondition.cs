@@ -5,7 +5,7 @@ using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Training.Tasks.Recommendations;
 
-/// <summary>The rows that show a user's interest in an item. The others only show that the user has seen it.</summary>
+/// <summary>The rows that show a user's interest in an item.</summary>
 public sealed record InterestCondition
 {
     [Key("The column that the condition reads, such as a rating, a quantity or the type of event.")]

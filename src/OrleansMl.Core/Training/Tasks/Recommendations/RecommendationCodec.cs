@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
@@ -19,6 +20,10 @@ internal sealed record RecommendationCodec(
     bool HasSeenInput
 ) : TaskCodec
 {
+    /// <summary>See <see cref="RecommenderFit.HasRejections"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? HasRejections { get; init; }
+
     /// <summary>Few hidden items rank high, so a first run asks for only this many more than the request does.</summary>
     private const int FirstMargin = 16;
 
@@ -114,16 +119,25 @@ internal sealed record RecommendationCodec(
         for (var row = 0; row < histories.Count; row++)
         {
             var events = ItemLists.ReadEvents(histories[row].Span, HistoryInput);
+            HashSet<string> hidden =
+            [
+                .. Histories.FindRejected(
+                    events,
+                    seen is not null && (HasRejections ?? !Repeats)
+                        ? ItemLists.ReadEvents(seen[row].Span, SeenInput)
+                        : []
+                ),
+            ];
+            if (hidden.Count > 0)
+                events.RemoveAll(each => hidden.Contains(each.Item));
             var history = Histories.Summarize(
                 CollectionsMarshal.AsSpan(events),
                 StringComparer.Ordinal
             );
-            var seenEvents = seen is null ? [] : ItemLists.ReadEvents(seen[row].Span, SeenInput);
-            HashSet<string> hidden = excluded is null
-                ? []
-                : [.. ItemLists.ReadIds(excluded[row].Span, ExcludeInput)];
+            if (excluded is not null)
+                hidden.UnionWith(ItemLists.ReadIds(excluded[row].Span, ExcludeInput));
             if (!(repeats is null ? Repeats : repeats.Data.Span[row] != 0))
-                hidden.UnionWith(events.Concat(seenEvents).Select(each => each.Item));
+                hidden.UnionWith(history.Select(each => each.Item));
 
             string[]? only = candidates?[row] is { IsEmpty: false } text
                 ?

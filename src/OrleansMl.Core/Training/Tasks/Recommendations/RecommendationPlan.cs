@@ -13,7 +13,7 @@ public sealed record RecommendationPlan(string User, string? Time) : TaskPlan
     /// <summary>The input and the feature with the events of interest, as JSON: <c>[[item, time], …]</c>.</summary>
     public const string HistoryInput = "history";
 
-    /// <summary>The input and the feature with the events that only count as seen, in the same format.</summary>
+    /// <summary>The input and the feature with all events, with or without interest, in the same format.</summary>
     public const string SeenInput = "seen";
 
     /// <summary>The input with the number of items to return.</summary>
@@ -61,7 +61,10 @@ public sealed record RecommendationPlan(string User, string? Time) : TaskPlan
             HasIntegerItems,
             Fit?.Repeats ?? false,
             HasSeenInput: Interest is not null
-        );
+        )
+        {
+            HasRejections = Fit?.HasRejections,
+        };
 
     internal override ModelSignature Describe(HeadPlan head, IReadOnlyList<TensorSignature> inputs)
     {

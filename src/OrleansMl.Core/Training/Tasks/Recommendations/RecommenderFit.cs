@@ -9,6 +9,12 @@ public sealed record RecommenderFit
     /// <summary>Whether a list includes the user's own items, unless the request says otherwise.</summary>
     public required bool Repeats { get; init; }
 
+    /// <summary>
+    /// Whether an event without interest rejects its item, as a low rating does, or has no effect, as a view before a purchase. If it is
+    /// null, such an event rejects its item unless <see cref="Repeats"/> is set.
+    /// </summary>
+    public bool? HasRejections { get; init; }
+
     /// <summary>The half-life of recent popularity, in the unit of the time column; 0 if the events have no order.</summary>
     public required double HalfLife { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Numerics.Tensors;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 
@@ -14,6 +15,9 @@ public sealed class RegressionEvaluator(double? quantile = null, double? varianc
 {
     /// <summary>The ratio that is the mean of the true values.</summary>
     internal const string TargetMean = "target";
+
+    /// <summary>The ratio that counts the rows whose true value is implausible. They are in no other.</summary>
+    internal const string Implausible = "implausible_labels";
 
     private const string RowVariance = "row_variance";
 
@@ -32,6 +36,9 @@ public sealed class RegressionEvaluator(double? quantile = null, double? varianc
 
     public override IReadOnlyList<MetricInfo> Deciding { get; } =
     [quantile is null ? CommonMetrics.Rmse : CommonMetrics.Pinball];
+
+    /// <summary>The range of the training labels, if a placeholder or an absurd number among live outcomes must not decide the metrics.</summary>
+    public LabelRange? Labels { get; init; }
 
     public override string ExpectedTruth => "a number";
 
@@ -111,6 +118,12 @@ public sealed class RegressionEvaluator(double? quantile = null, double? varianc
     {
         foreach (var row in unit)
         {
+            if (Labels?.IsImplausible(row[Target]) is true)
+            {
+                sums.Add(Implausible, 1);
+                continue;
+            }
+
             sums.Add(MetricNames.MeanAbsoluteError, row[Absolute]);
             sums.Add(SquaredError, row[Square]);
             sums.Add(TargetMean, row[Target]);

@@ -134,11 +134,13 @@ internal static class SegmentationPlanner
                 $"Every value of '{column.Name}' other than {classes.Values[0]} is the foreground (merge_instances)."
             );
         else if (
-            request.Output.MergeInstances is null
+            request.Output is { MergeInstances: null, Classes: [], MaskValues: [] }
             && column.Annotations is ColumnAnnotations.Instances
+            && !isFineTuned
         )
-            request.Notes.Add(
-                $"Warning: the values of '{column.Name}' appear to number each image's objects, but each is trained as a class. For one foreground class, set merge_instances: true; otherwise set it to false."
+            request.Reject(
+                "merge_instances",
+                $"the values of '{column.Name}' appear to number each image's objects. For one foreground class, set merge_instances: true; if each value is a class, set it to false."
             );
 
         if (merges && classes.Values.Count != 2)

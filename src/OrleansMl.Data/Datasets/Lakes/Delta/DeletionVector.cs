@@ -5,7 +5,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Parquet;
-using ParquetSharp;
 using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Lakes.Delta;
@@ -66,7 +65,7 @@ internal sealed record DeletionVector(
     public RowSet Read(DatasetSourceFile data, Func<string, string> localPathOf)
     {
         // The bitmap takes memory by its last row, and a damaged footer can declare any number of rows.
-        var fileRows = Math.Min(CountRows(data), int.MaxValue);
+        var fileRows = Math.Min(ParquetLibrary.CountRows(data), int.MaxValue);
         try
         {
             var bitmap = Path is null ? DecodeZ85(Text) : ReadFile(localPathOf(Path));
@@ -91,19 +90,6 @@ internal sealed record DeletionVector(
                 $"{data.Name}: its deletion vector{(Path is null ? "" : $" in '{Path}'")} is damaged: {error.Message}",
                 error
             );
-        }
-    }
-
-    private static long CountRows(DatasetSourceFile data)
-    {
-        try
-        {
-            using var file = new ParquetFileReader(data.Path);
-            return file.FileMetaData.NumRows;
-        }
-        catch (ParquetException error)
-        {
-            throw ParquetFile.Unreadable(data.Name, error);
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed class DeltaActions
             }
             return actions;
         }
-        catch (Exception error) when (IsMalformed(error) || ParquetFile.IsFromFile(error))
+        catch (Exception error) when (IsMalformed(error) || ParquetLibrary.IsFromFile(error))
         {
             throw new InvalidInputException(
                 $"{name}: the Delta Lake log is damaged: {error.Message}",

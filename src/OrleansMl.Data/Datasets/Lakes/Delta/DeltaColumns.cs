@@ -27,6 +27,7 @@ internal static class DeltaColumns
                 $"{file.Name}: the table maps its columns by ID, but this file has no field IDs."
             );
 
+        RequireSharedColumn(file, layout, nodes);
         var reasons = new Dictionary<string, string>(leftOut);
         leftOut.Clear();
         var byName = stored.ToLookup(column => column.Column.Name);
@@ -34,19 +35,48 @@ internal static class DeltaColumns
         foreach (var field in layout.Fields)
         {
             var physical = nodes.Find(node => Matches(field, node.Name, node.Id)).Name;
-            if (DeltaTypes.Of(field.Type) is not { } type)
+            var column = byName[physical ?? ""].FirstOrDefault();
+            if (column?.Column.Kind is ColumnKind.ImageFile && field.Type is "binary" or "struct")
+                columns.Add(Rename(column, field));
+            else if (DeltaTypes.Of(field.Type) is not { } type)
                 leftOut[field.Name] = $"it has the unsupported Delta Lake type {field.Type}";
             else if (layout.PartitionValues.TryGetValue(field.Name, out var text))
                 columns.Add(Repeat(field, type, DeltaTypes.Parse(field, text, file.Name)));
             else if (physical is null)
                 columns.Add(Repeat(field, type, value: null));
-            else if (byName[physical].FirstOrDefault() is { } column)
+            else if (column is not null)
                 columns.Add(Convert(column, field, type, file.Name));
             else
                 leftOut[field.Name] = reasons.GetValueOrDefault(physical, "it is nested");
         }
         return columns;
     }
+
+    // Only column mapping lets a table drop columns without rewriting its files, so this log would give nothing but nulls.
+    private static void RequireSharedColumn(
+        DatasetSourceFile file,
+        DeltaFileLayout layout,
+        List<(string Name, int Id)> nodes
+    )
+    {
+        if (
+            nodes.Count > 0
+            && layout.Fields.Count > layout.PartitionValues.Count
+            && layout.Fields.All(field =>
+                field.PhysicalName == field.Name
+                && !nodes.Exists(node => Matches(field, node.Name, node.Id))
+            )
+        )
+            throw new InvalidInputException(
+                $"{file.Name}: expected columns of the Delta Lake table, got only others, such as '{nodes[0].Name}'. If the table maps its columns, its protocol must list the feature columnMapping."
+            );
+    }
+
+    private static ParquetColumn Rename(ParquetColumn column, DeltaField field) =>
+        column with
+        {
+            Column = column.Column with { Name = field.Name },
+        };
 
     private static bool Matches(DeltaField field, string name, int id) =>
         field.Id is { } wanted
@@ -74,7 +104,7 @@ internal static class DeltaColumns
         if (column.Type.IsEmpty)
             return Repeat(field, type, value: null);
 
-        var renamed = column with { Column = column.Column with { Name = field.Name } };
+        var renamed = Rename(column, field);
         return (column.Column.Kind, type.Kind) switch
         {
             var (found, wanted) when found == wanted => renamed,
@@ -88,6 +118,10 @@ internal static class DeltaColumns
 
     private static ParquetColumn Repeat(DeltaField field, ParquetType type, object? value)
     {
+        // Other files show whether the bytes are strings or images.
+        if (value is null && field.Type is "binary")
+            type = type with { IsEmpty = true };
+
         var column = ParquetColumn.Absent(new() { Name = field.Name, Kind = type.Kind }, type);
         return value switch
         {

@@ -10,16 +10,19 @@ internal sealed class DeltaSchema
 {
     private const int MaxReaderVersion = 3;
 
-    // Variant columns are skipped with a note, like structs.
+    // Variant and geospatial columns are skipped with a note, like structs.
     private static readonly string[] ReaderFeatures =
     [
         "columnMapping",
         "deletionVectors",
+        "geospatial",
         "timestampNtz",
         "typeWidening",
         "typeWidening-preview",
         "v2Checkpoint",
         "vacuumProtocolCheck",
+        "variantShredding",
+        "variantShredding-preview",
         "variantType",
         "variantType-preview",
     ];
@@ -47,9 +50,11 @@ internal sealed class DeltaSchema
         if (mode is not (null or "none" or "name" or "id"))
             throw Unsupported($"the column mapping mode '{mode}'; only name and id are");
 
-        // Without the protocol's support, the property has no effect.
+        // Without the protocol's support, the property has no effect. Some writers declare that support only for writers.
         var hasMapping =
-            version == 2 || protocol.FindTexts("readerFeatures").Contains("columnMapping");
+            version == 2
+            || protocol.FindTexts("readerFeatures").Contains("columnMapping")
+            || protocol.FindTexts("writerFeatures").Contains("columnMapping");
         Id = metadata.Find("id")?.GetString() ?? "";
         var schema = JsonElement.Parse(metadata.RequireText("schemaString"));
         Fields =

@@ -2,6 +2,8 @@ using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
@@ -28,6 +30,7 @@ internal sealed class CellReader(
     private long _comparedNumbers;
     private long _values;
     private long _digits;
+    private bool _keptGuards;
 
     /// <summary>Cells without a value so far.</summary>
     public long Missing { get; private set; }
@@ -48,8 +51,12 @@ internal sealed class CellReader(
     /// <summary>Two spellings of one number, such as the versions 1.1 and 1.10.</summary>
     public (string First, string Second)? MergedNumbers { get; private set; }
 
-    /// <summary>The first appended code, such as 02345 or a phone number, that an existing numeric column stored as a number.</summary>
-    public string? LostCode { get; private set; }
+    /// <summary>Whether a text column has a value that looks like a formula and is not escaped.</summary>
+    private bool HasBareFormulas { get; set; }
+
+    /// <summary>Whether the values contradict the reading's decision about apostrophes.</summary>
+    public bool MisreadsGuards =>
+        reading.RemovesGuards ? HasBareFormulas : _keptGuards && !HasBareFormulas;
 
     /// <summary>The first number with more digits than a 64-bit float keeps.</summary>
     public string? RoundedNumber { get; private set; }
@@ -101,11 +108,10 @@ internal sealed class CellReader(
                 StoreText(cell, isQuoted, values, row);
                 return true;
             case ColumnKind.Number:
-                var isNumber = TryNumber(cell, out var number) && IsValue(cell);
+                var isNumber = TryNumber(cell, out var number) && IsValue(cell) && !LosesCode(cell);
                 values.Numbers![row] = isNumber ? number : double.NaN;
                 if (isNumber)
                 {
-                    FindLostCode(cell);
                     FindRounding(cell, number);
                     FindMerging(cell, number);
                 }
@@ -113,8 +119,6 @@ internal sealed class CellReader(
             case ColumnKind.Integer:
                 var isInteger = TryInteger(cell, out values.Integers![row]) && IsValue(cell);
                 values.Missing![row] = !isInteger;
-                if (isInteger)
-                    FindLostCode(cell);
                 return isInteger || IsMissing(cell);
             case ColumnKind.Tensor:
                 values.Tensors![row] = TensorText.Parse(cell, _tensor!);
@@ -130,10 +134,16 @@ internal sealed class CellReader(
         }
     }
 
-    private void FindLostCode(ReadOnlySpan<char> cell)
+    /// <summary>Whether a numeric column would turn a code, such as 02345 or a phone number, into a number that nobody asked for.</summary>
+    public bool LosesCode(ReadOnlySpan<char> cell)
     {
-        if (reading.IsInherited && LostCode is null && IsCode(cell))
-            LostCode = CellPlace.Shorten(cell);
+        if (reading is { IsSet: true, IsInherited: false })
+            return false;
+        // Months and hours are padded to two digits, so a dataset that began in October gets 01 later.
+        if (reading.IsInherited && cell is ['0', _])
+            return false;
+        return (reading.MayHoldDottedCodes && NumberText.HasTrailingZero(cell))
+            || (reading is { IsInherited: true } or { Kind: ColumnKind.Integer } && IsCode(cell));
     }
 
     private void FindRounding(ReadOnlySpan<char> cell, double number)
@@ -182,7 +192,11 @@ internal sealed class CellReader(
 
     private void StoreText(ReadOnlySpan<char> cell, bool isQuoted, ColumnBatch values, int row)
     {
-        if (missing.AmongTexts(cell) && !(isQuoted && quotesOnlyStrings && !cell.IsEmpty))
+        if (
+            missing.AmongTexts(cell)
+            && !(isQuoted && quotesOnlyStrings && !cell.IsEmpty)
+            && !(reading.KeepsNa && cell is MissingWords.Na)
+        )
         {
             values.Texts![row] = null;
             Missing++;
@@ -192,6 +206,8 @@ internal sealed class CellReader(
             MissingText ??= cell.ToString();
             return;
         }
+        if (CsvText.NeedsGuard(cell))
+            cell = RemoveGuard(cell, isQuoted);
         _values++;
         if (char.IsAsciiDigit(cell[0]))
             _digits++;
@@ -207,27 +223,42 @@ internal sealed class CellReader(
         values.Texts![row] = pool.Get(cell, reading.IsExact);
     }
 
-    // The unit is optional if the kind was set explicitly.
-    private bool TakesUnit(ref ReadOnlySpan<char> cell)
+    private ReadOnlySpan<char> RemoveGuard(ReadOnlySpan<char> cell, bool isQuoted)
     {
+        var original = isQuoted ? CsvText.RemoveGuard(cell) : cell;
+        HasBareFormulas |= original.Length == cell.Length;
+        _keptGuards |= original.Length < cell.Length;
+        return reading.RemovesGuards ? original : cell;
+    }
+
+    // The unit is optional if the kind was set explicitly.
+    private bool TakesUnit(ref ReadOnlySpan<char> cell, out ReadOnlySpan<char> unit)
+    {
+        unit = reading.Unit;
         if (reading.Unit is null)
             return true;
-        if (!UnitText.TryPart(cell, out var number, out var unit))
+        if (!UnitText.TryPart(cell, out var number, out var own))
             return reading.IsSet;
         cell = number;
-        return UnitText.AreSame(unit, reading.Unit);
+        unit = own;
+        return reading.IsSet || UnitConversion.AreSame(own, reading.Unit);
     }
 
     private bool TryNumber(ReadOnlySpan<char> cell, out double value)
     {
         value = 0;
-        if (!TakesUnit(ref cell))
+        if (!TakesUnit(ref cell, out var unit))
             return false;
         if (!reading.IsMarkSettled && cell.IndexOfAny(NumberText.Point, NumberText.Comma) >= 0)
             return false;
-        if (reading.Sign is null && TryPlain(cell, out value))
-            return true;
-        return NumberText.TryParse(cell, reading.Mark, out value, out var sign) && FitsSign(sign);
+        if (
+            !(reading.Sign is null && TryPlain(cell, out value))
+            && !(NumberText.TryParse(cell, reading.Mark, out value, out var sign) && FitsSign(sign))
+        )
+            return false;
+
+        value = UnitConversion.Convert(value, unit, reading.Unit) ?? double.NaN;
+        return double.IsFinite(value);
     }
 
     // Fast path for plain numbers with either decimal mark. Covers nearly all cells at a third of the cost.
@@ -256,8 +287,19 @@ internal sealed class CellReader(
     private bool TryInteger(ReadOnlySpan<char> cell, out long value)
     {
         value = 0;
-        if (!TakesUnit(ref cell))
+        var written = cell;
+        if (!TakesUnit(ref cell, out var unit))
             return false;
+        if (!UnitConversion.AreSame(unit, reading.Unit))
+        {
+            var isInteger =
+                TryNumber(written, out var converted)
+                && double.IsInteger(converted)
+                && Math.Abs(converted) < long.MaxValue;
+            value = (long)converted;
+            return isInteger;
+        }
+
         if (
             reading.Sign is null
             && long.TryParse(
@@ -267,19 +309,19 @@ internal sealed class CellReader(
                 out value
             )
         )
-            return reading.IsSet || !IsCode(cell);
+            return !LosesCode(cell);
         if (!reading.IsMarkSettled && cell.IndexOfAny(NumberText.Point, NumberText.Comma) >= 0)
             return false;
         return NumberText.TryParse(cell, reading.Mark, out value, out var sign)
             && FitsSign(sign)
-            && (reading.IsSet || !IsCode(cell));
+            && !LosesCode(cell);
     }
 
     // Percents are all percents; of amounts, some may lack the currency. A conflict after the first rows makes the import inspect all rows.
     private bool FitsSign(string? sign) =>
-        reading.HasMixedSigns
-        || sign == reading.Sign
-        || (sign is null && reading.Sign != NumberText.Percent);
+        sign is null
+            ? reading.Sign != NumberText.Percent || reading.IsDeclared
+            : UnitConversion.AreSame(sign, reading.Sign);
 
     private bool IsCode(ReadOnlySpan<char> cell) =>
         (cell.TrimStart("+-") is ['0', _, ..] digits && !digits.ContainsAnyExceptInRange('0', '9'))
@@ -298,6 +340,12 @@ internal sealed class CellReader(
             || date.Offset != (reading.UtcOffset ?? date.Offset)
         )
             return false;
+        if (
+            date.ShortYear is { } year
+            && DateCell.YearOf(year, reading.LastYear) > reading.LastSettledYear
+        )
+            return false;
+        date = date.Until(reading.LastYear);
         if (!reading.IsOrderSettled && date.DayFirst != date.MonthFirst)
             return false;
         var known = reading.IsDayFirst ? date.DayFirst : date.MonthFirst;

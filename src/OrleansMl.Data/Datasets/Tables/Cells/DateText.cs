@@ -11,9 +11,6 @@ internal static class DateText
     private const int Shortest = 6;
     private const int Longest = 48;
 
-    // Two-digit years map to 1950 through 2049.
-    private const int FirstOfTwoDigits = 50;
-
     private const string Weekdays = "mon tue wed thu fri sat sun";
 
     /// <summary>Finds a cell's possible interpretations as a date.</summary>
@@ -35,8 +32,10 @@ internal static class DateText
             return true;
         if (!TryTime(rest, out var time, out var offset))
             return false;
-        found = new DateCell(found.DayFirst + time, found.MonthFirst + time)
+        found = found with
         {
+            DayFirst = found.DayFirst + time,
+            MonthFirst = found.MonthFirst + time,
             Offset = offset * TimeSpan.MicrosecondsPerMinute,
         };
         return true;
@@ -52,8 +51,7 @@ internal static class DateText
             var at = TakeNumber(ref rest, out var digits);
             return digits is 1 or 2
                 && TrySeparator(ref rest, withOrdinal: true)
-                && TryYear(ref rest, out var of)
-                && TryKnown(of, name, at, out found);
+                && TryWithYear(ref rest, name, at, out found);
         }
         var first = TakeNumber(ref rest, out var firstDigits);
         if (rest.IsEmpty || firstDigits is not (1 or 2 or 4))
@@ -78,11 +76,13 @@ internal static class DateText
             thirdDigits == 2 && (mark == '/' || (mark == '.' && firstDigits + secondDigits == 4));
         if (thirdDigits != 4 && !isShort)
             return false;
-        var year = isShort ? Century(third) : third;
+        var year = isShort ? 2000 + third : third;
         // Dates separated by periods are never month-first.
-        if (mark == '.')
-            return TryKnown(year, second, first, out found);
-        found = new DateCell(Of(year, second, first), Of(year, first, second));
+        var dayFirst = Of(year, second, first);
+        found = new DateCell(dayFirst, mark == '.' ? dayFirst : Of(year, first, second))
+        {
+            ShortYear = isShort ? third : null,
+        };
         return found.DayFirst is not null || found.MonthFirst is not null;
     }
 
@@ -98,8 +98,7 @@ internal static class DateText
             return false;
         rest = rest[word.Length..];
         return TrySeparator(ref rest, withOrdinal: false)
-            && TryYear(ref rest, out var year)
-            && TryKnown(year, month, day, out found);
+            && TryWithYear(ref rest, month, day, out found);
     }
 
     private static bool TrySeparator(ref ReadOnlySpan<char> rest, bool withOrdinal)
@@ -112,12 +111,17 @@ internal static class DateText
         return !rest.IsEmpty;
     }
 
-    private static bool TryYear(ref ReadOnlySpan<char> rest, out int year)
+    private static bool TryWithYear(
+        ref ReadOnlySpan<char> rest,
+        int month,
+        int day,
+        out DateCell found
+    )
     {
-        year = TakeNumber(ref rest, out var digits);
-        if (digits == 2)
-            year = Century(year);
-        return digits is 2 or 4;
+        var year = TakeNumber(ref rest, out var digits);
+        var isDate = TryKnown(digits == 2 ? 2000 + year : year, month, day, out found);
+        found = found with { ShortYear = digits == 2 ? year : null };
+        return isDate && digits is 2 or 4;
     }
 
     private static bool TryKnown(int year, int month, int day, out DateCell found)
@@ -126,8 +130,6 @@ internal static class DateText
         found = new DateCell(date, date);
         return date is not null;
     }
-
-    private static int Century(int year) => year + (year < FirstOfTwoDigits ? 2000 : 1900);
 
     private static long? Of(int year, int month, int day) =>
         year is > 0 and < 10_000

@@ -77,6 +77,12 @@ internal static class NumberText
         return digits is >= MinPhoneDigits and <= MaxPhoneDigits;
     }
 
+    /// <summary>Checks whether a number has the form of the version 1.10, which would become 1.1.</summary>
+    public static bool HasTrailingZero(ReadOnlySpan<char> cell) =>
+        cell is [.., '0']
+        && cell.IndexOf(Point) is > 0 and var point
+        && cell[(point + 1)..].ContainsAnyExcept('0');
+
     /// <summary>Checks whether a number starts with a plus or minus sign.</summary>
     public static bool HasSign(ReadOnlySpan<char> cell) => cell is ['+' or '-' or Minus, ..];
 

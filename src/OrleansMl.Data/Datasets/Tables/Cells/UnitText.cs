@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Frozen;
-using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
@@ -153,12 +152,11 @@ internal static class UnitText
         }
         unit = cell[at..];
         number = cell[..at].TrimEnd();
-        return Known.Contains(unit) || (number.Length < at && IsWord(unit));
+        // 12A is a seat or a house more often than a current.
+        return number.Length < at
+            ? Known.Contains(unit) || IsWord(unit)
+            : Known.Contains(unit) && unit is not "A";
     }
-
-    /// <summary>Checks whether two spellings, such as day and days, are the same unit.</summary>
-    public static bool AreSame(ReadOnlySpan<char> one, ReadOnlySpan<char> other) =>
-        RecordedUnits.AreSame(one, other);
 
     // "am" and "pm" are not units.
     private static bool IsWord(ReadOnlySpan<char> unit)

@@ -9,7 +9,7 @@ from kernel_client import KernelClient, KernelDiedError, Message
 from kernel_process import KernelProcess, NotebookError
 from notebook_file import Notebook, start_clock, stop_clock
 from notebook_outputs import Outputs, warn
-from notebook_parameters import assigned_names, to_source
+from notebook_parameters import assigned_names, is_mentioned, is_overwritten, to_source
 
 FAILED = 1
 KERNEL_DIED = 138
@@ -42,18 +42,26 @@ class Execution:
         self._is_terminated = True
 
     def set_parameters(self, parameters: dict[str, Any], language: str) -> None:
-        """Inject the parameters, and warn of those that the notebook does not declare."""
+        """Inject the parameters, unless the notebook would run with other values than the given ones."""
         if language.lower() != "python":
             raise NotebookError(f"Parameters can be passed only to Python kernels; this one runs {language}.")
 
+        code = "\n".join(self._notebook.own_sources())
         index = self._notebook.find("parameters")
         if index is None:
-            warn("no cell is tagged 'parameters', so the notebook's own assignments override the given values.")
+            if overwritten := [name for name in parameters if is_overwritten(name, code)]:
+                raise NotebookError(
+                    f"The notebook would overwrite the parameter '{overwritten[0]}'. "
+                    "Add the tag 'parameters' to the cell that sets its default."
+                )
         else:
             declared = assigned_names(self._notebook.cells[index]["source"])
-            for name in parameters:
-                if name not in declared:
-                    warn(f"unknown parameter '{name}'; the notebook declares {', '.join(sorted(declared)) or 'none'}.")
+            for name in (name for name in parameters if name not in declared):
+                problem = f"unknown parameter '{name}'; the notebook declares {', '.join(sorted(declared)) or 'none'}."
+                # It may be a misspelling of one that would keep its default.
+                if declared - set(parameters) and not is_mentioned(name, code):
+                    raise NotebookError(f"Got the {problem} Correct its name, or add it to the 'parameters' cell.")
+                warn(problem)
         self._notebook.inject(to_source(parameters), parameters)
 
     def run(self) -> tuple[int, str]:

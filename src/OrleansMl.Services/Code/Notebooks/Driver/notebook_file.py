@@ -98,6 +98,11 @@ class Notebook:
         """Return the index of the first cell with a tag."""
         return next((index for index, cell in enumerate(self.cells) if tag in cell["metadata"]["tags"]), None)
 
+    def own_sources(self) -> list[str]:
+        """Return the sources of the code cells, except one that an earlier run injected."""
+        code = (cell for cell in self.cells if cell["cell_type"] == "code")
+        return [cell["source"] for cell in code if _INJECTED_TAG not in cell["metadata"]["tags"]]
+
     def inject(self, source: str, parameters: dict[str, Any]) -> None:
         """Replace the injected cell of an earlier run, or insert one after the `parameters` cell, or else first."""
         cell = _new_cell("code", source, _INJECTED_TAG)

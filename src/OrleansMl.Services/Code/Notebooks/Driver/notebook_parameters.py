@@ -32,3 +32,15 @@ def assigned_names(source: str) -> set[str]:
         # IPython's magics are not Python.
         return set(re.findall(r"^(\w+)\s*(?::[^=\n]*)?=", source, re.MULTILINE))
     return {node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
+
+
+def is_mentioned(name: str, source: str) -> bool:
+    """Return whether code contains a name."""
+    return re.search(rf"\b{name}\b", source) is not None
+
+
+def is_overwritten(name: str, source: str) -> bool:
+    """Return whether code begins its use of a variable by assigning it, unconditionally and without reading it."""
+    lines = (line for line in source.splitlines() if is_mentioned(name, line.partition("#")[0]))
+    assignment = re.match(rf"{name}\s*(?::[^=]*)?=(?!=)([^#]*)", next(lines, ""))
+    return assignment is not None and not is_mentioned(name, assignment[1])

@@ -4,7 +4,7 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 internal sealed class ClosedSteps(SeriesTable table)
 {
     public const string Note =
-        "The series usually has no row at this time of the week, as if closed, so no observation supports this forecast. If such steps are 0, train with 'gaps: zero'.";
+        "The series usually has no row at this time of the week, as if closed, so no observation supports this forecast.";
 
     private const int MinWeeks = 3;
     private const int MaxWeeks = 12;
@@ -25,24 +25,32 @@ internal sealed class ClosedSteps(SeriesTable table)
         _ => 0,
     };
 
-    public bool Contains(string key, long index)
+    /// <summary>Returns whether a step after a series' last one is closed.</summary>
+    public bool Contains(string key, long index) =>
+        table.Series.TryGetValue(key, out var series)
+        && index > series.Last
+        && IsUsuallyClosed(series, index);
+
+    /// <summary>Returns whether a series' last weeks have no rows at a step's time of the week.</summary>
+    public bool IsUsuallyClosed(TimeSeries series, long index)
     {
-        if (_week == 0 || !table.Series.TryGetValue(key, out var series) || index <= series.Last)
+        if (_week == 0)
             return false;
 
         var weeks = Math.Min(MaxWeeks, series.Values.Length / _week);
         var exceptions = weeks / WeeksPerException;
-        if (weeks < MinWeeks || CountValues((int)((index - series.Last - 1) % _week)) > exceptions)
+        var ahead = (int)((index - series.Last - 1) % _week);
+        if (weeks < MinWeeks || CountValues((ahead + _week) % _week) > exceptions)
             return false;
 
-        if (!_isRegular.TryGetValue(key, out var isRegular))
+        if (!_isRegular.TryGetValue(series.Key, out var isRegular))
         {
             var open = Enumerable
                 .Range(0, _week)
                 .Select(CountValues)
                 .Where(count => count > exceptions);
             isRegular = open.DefaultIfEmpty().Average() >= MinFilled * weeks;
-            _isRegular[key] = isRegular;
+            _isRegular[series.Key] = isRegular;
         }
         return isRegular;
 

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Tasks.Forecasts.Methods;
+
 namespace OrleansMl.Core.Training.Tasks.Forecasts.Effects;
 
 /// <summary>
@@ -13,6 +15,7 @@ public sealed class AdjustedSeries
     private readonly long _first;
     private readonly YearlySeason? _year;
     private readonly double? _demandSize;
+    private readonly Lazy<EmpiricalQuantiles?>? _quantiles;
 
     /// <param name="origin">The grid index of the last value that may be read.</param>
     public AdjustedSeries(ForecastPlan plan, TimeSeries series, long origin)
@@ -28,16 +31,15 @@ public sealed class AdjustedSeries
             Math.Max(0, observed.Length - Math.Max(RecentValues, 2 * plan.Seasons[^1]))..
         ];
         if (SeriesMath.IsIntermittent(recent))
-            _demandSize = recent
-                .ToArray()
-                .Select(Math.Abs)
-                .Where(size => size > 0)
-                .DefaultIfEmpty()
-                .Average();
+            _demandSize = SeriesMath.MeanSize(recent.ToArray());
 
         var min = SeriesMath.Range(observed).Min;
         if (min >= 0 || IsIntermittent)
             Floor = Math.Min(0, min);
+
+        var history = Values;
+        if (plan.HasEmpiricalIntervals && double.IsFinite(Floor))
+            _quantiles = new(() => EmpiricalQuantiles.Fit(plan, history.Span, Values.Span));
 
         if (plan.Priors is { } priors)
         {
@@ -75,9 +77,14 @@ public sealed class AdjustedSeries
     public double EffectAt(int position) => Known?.At(position) ?? 0;
 
     /// <summary>Returns all effects in one of the series' rows.</summary>
-    public Adjustment At(int position) =>
-        YearAt(_first + position)
-            .Then(Known?.Link.ToAdjustment(Known.At(position)) ?? Adjustment.None);
+    public Adjustment At(int position) => YearAt(_first + position).Then(KnownAt(position));
+
+    internal Adjustment KnownAt(int position) =>
+        Known?.Link.ToAdjustment(Known.At(position)) ?? Adjustment.None;
+
+    /// <summary>Returns the interval of a step that is often 0, before the effect of the known columns; null for another step.</summary>
+    internal EmpiricalInterval? FindInterval(int step) =>
+        _quantiles?.Value?.At(step)?.Widen(YearAt(_first + Values.Length - 1 + step));
 
     internal Adjustment YearAt(long index) => _year?.At(index) ?? Adjustment.None;
 }

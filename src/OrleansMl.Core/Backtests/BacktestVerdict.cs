@@ -1,0 +1,82 @@
+using OrleansMl.Contracts.Serving.Backtests;
+using OrleansMl.Updates.Numbers;
+using static System.FormattableString;
+
+namespace OrleansMl.Core.Backtests;
+
+/// <summary>
+/// Says in words whether continuous training pays. The rows of one period share their model and their drift, so a difference counts as
+/// clear only if a paired t-test over the periods, weighted by their rows, finds it at the 5% level.
+/// </summary>
+public static class BacktestVerdict
+{
+    private const double Level = 0.05;
+
+    public static string Of(BacktestResult result)
+    {
+        if (result.Total.Loss is not { } loss)
+            return "No replayed row has a label, so nothing could be scored.";
+
+        var conclusion = (
+            Compare(result, scores => scores.Constant),
+            Compare(result, scores => scores.NeverUpdated)
+        ) switch
+        {
+            (> 0, _) => "A constant would have been better than this model.",
+            (_, > 0) => "Continuous training would have been worse than never updating.",
+            (0, _) => "The model is not clearly better than a constant.",
+            (_, 0) => "The model beats a constant, and updating it makes no clear difference.",
+            _ => "Continuous training pays.",
+        };
+        var cost = result.Total.Cost is { } costs ? $" {Describe("cost per row", costs)}" : "";
+        return $"{conclusion} {Describe(BacktestReport.NameOf(result.Metric), loss)}{cost}";
+    }
+
+    /// <summary>Returns -1 if the served loss is clearly lower than another, 1 if it is clearly higher, and otherwise 0.</summary>
+    private static int Compare(BacktestResult result, Func<BacktestScores, double> other)
+    {
+        // Only squared errors add up over rows.
+        var power = result.Metric == "rmse" ? 2 : 1;
+        var periods = result
+            .Periods.Where(period => period.Loss is not null)
+            .Select(period =>
+                (
+                    Rows: (double)period.Scored,
+                    Excess: Math.Pow(period.Loss!.Served, power)
+                        - Math.Pow(other(period.Loss), power)
+                )
+            )
+            .ToList();
+        if (periods.Count < 2)
+            return 0;
+
+        var rows = periods.Sum(period => period.Rows);
+        var mean = periods.Sum(period => period.Rows * period.Excess) / rows;
+        var variance =
+            periods.Sum(period => Math.Pow(period.Rows / rows * (period.Excess - mean), 2))
+            * periods.Count
+            / (periods.Count - 1);
+        var p = SpecialFunctions.TwoSidedStudent(mean / Math.Sqrt(variance), periods.Count - 1);
+        return p < Level ? Math.Sign(mean) : 0;
+    }
+
+    private static string Describe(string metric, BacktestScores scores)
+    {
+        var constant = $"{Relate(scores.Constant)} a constant";
+        var never = $"{Relate(scores.NeverUpdated)} never updating";
+        var others = scores.Retrained is { } retrained
+            ? $"{constant}, {never}, and {Relate(retrained)} retraining from scratch"
+            : $"{constant}, and {never}";
+        return $"The served {metric} of {BacktestReport.Format(scores.Served)} is {others}.";
+
+        string Relate(double other) =>
+            (scores.Served / other - 1) switch
+            {
+                double.NaN or (> -0.0005 and < 0.0005) => "equal to",
+                double.PositiveInfinity => "above",
+                var change => Invariant(
+                    $"{100 * Math.Abs(change):#,0.0}% {(change < 0 ? "below" : "above")}"
+                ),
+            };
+    }
+}

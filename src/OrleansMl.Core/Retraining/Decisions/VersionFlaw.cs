@@ -1,0 +1,9 @@
+namespace OrleansMl.Core.Retraining.Decisions;
+
+/// <summary>What a version has learned that no update may continue from.</summary>
+public enum VersionFlaw
+{
+    None,
+    ErasedRows,
+    CorrectedLabels,
+}

@@ -1,0 +1,108 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Decisions;
+using OrleansMl.Core.Retraining.Races;
+using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Services.Scoring;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>Enters a cycle's sound outcomes in the <see cref="Race"/>, for which the first version predicts a sample of them.</summary>
+internal sealed class RaceScoring(
+    IGrainFactory grains,
+    OutcomeDatasets datasets,
+    RowScoring scoring,
+    TimeProvider time
+)
+{
+    private const int MaxAncestors = 20;
+
+    /// <param name="rows">The dataset without the outcomes.</param>
+    public async Task<RaceState> AddAsync(
+        Cycle cycle,
+        DatasetManifest rows,
+        IReadOnlyList<OutcomeRow> outcomes,
+        ScreenedOutcomes screened,
+        CancellationToken cancellationToken
+    )
+    {
+        var race = new Race(cycle);
+        List<OutcomeRow> sound = [.. outcomes.Where((_, row) => screened.Reasons[row] is null)];
+        if (sound.Count == 0)
+            return race.State;
+
+        var ofFirst = await FindFirstAsync(cycle, cancellationToken) is { } first
+            ? await PredictAsync(
+                first,
+                race.ChooseSample(sound),
+                sound,
+                screened,
+                cancellationToken
+            )
+            : null;
+        return await ScoringCalls.OffPoolAsync(
+            () => race.Add(sound, rows, ofFirst, time.GetUtcNow()),
+            cancellationToken
+        );
+    }
+
+    /// <summary>Returns the first version; null if it was deleted, or if an erasure has or may have affected it.</summary>
+    public async Task<ModelVersionSnapshot?> FindFirstAsync(
+        Cycle cycle,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            new Race(cycle).State.First is not { } number
+            || await FindAsync(new(cycle.Model, number)) is not { Lineage.Dataset: { } rows } first
+            || await datasets.FindAsync(rows.Name, rows.Version, cancellationToken) is null
+        )
+            return null;
+
+        var version = first;
+        for (var step = 0; version?.Lineage.Dataset is not null && step < MaxAncestors; step++)
+        {
+            if (await datasets.HasErasedRowsAsync(version, cancellationToken))
+                return null;
+            version = version.Lineage.Parent is { } parent ? await FindAsync(parent) : null;
+        }
+
+        return first;
+
+        Task<ModelVersionSnapshot?> FindAsync(ModelVersionId id) =>
+            grains.GetGrain<IModelGrain>(id.Name).GetVersionAsync(id.Version, cancellationToken);
+    }
+
+    private async Task<Dictionary<int, PredictedValue>?> PredictAsync(
+        ModelVersionSnapshot first,
+        int[] sample,
+        List<OutcomeRow> sound,
+        ScreenedOutcomes screened,
+        CancellationToken cancellationToken
+    )
+    {
+        var own = sample.ToLookup(row => sound[row].Prediction.Version == first.Id.Version);
+        var predictions = own[true].ToDictionary(row => row, row => sound[row].Prediction.Value);
+        try
+        {
+            foreach (
+                var (row, value) in await scoring.PredictAsync(
+                    first,
+                    screened.Schema,
+                    screened.SelectSound(),
+                    [.. own[false]],
+                    cancellationToken
+                )
+            )
+                predictions[row] = value;
+            return predictions;
+        }
+        catch (Exception error) when (error is InvalidInputException or NotFoundException)
+        {
+            // A version that cannot predict today's rows is no rival, and must not stop the collecting.
+            return null;
+        }
+    }
+}
