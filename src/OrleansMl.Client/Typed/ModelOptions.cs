@@ -16,6 +16,12 @@ public sealed record ModelOptions<TRow, TLabel>
     /// </summary>
     public Expression<Func<TRow, object?>>? Key { get; init; }
 
+    /// <summary>
+    /// The rule that the application uses today, or a constant such as <c>_ => false</c>. It predicts until a model clearly beats it, and is
+    /// then scored against the model, so it is called for every row. With a rule, the model needs no training rows.
+    /// </summary>
+    public Func<TRow, TLabel>? Rule { get; init; }
+
     /// <summary>Properties that are stored with each row even if they are no inputs, at most 20. Name a person's key, so that an erasure finds the rows.</summary>
     public IReadOnlyList<Expression<Func<TRow, object?>>> Keep { get; init; } = [];
 

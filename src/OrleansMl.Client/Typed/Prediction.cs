@@ -52,6 +52,10 @@ public sealed record Prediction<TLabel>
     [Id(9)]
     public double? Upper { get; init; }
 
+    /// <summary>Whether a trained model or the application's rule made the prediction.</summary>
+    [Id(10)]
+    public PredictionSource Source { get; init; }
+
     /// <summary>Returns the probability of a class, which is zero if the model does not know the class.</summary>
     /// <exception cref="InvalidOperationException">The model predicts no probabilities.</exception>
     public double ProbabilityOf(TLabel label)

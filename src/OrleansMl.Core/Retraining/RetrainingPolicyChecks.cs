@@ -73,6 +73,7 @@ public static class RetrainingPolicyChecks
             ("durable", policy.Durable is true),
             ("interval", policy.Interval is not null),
             ("calibrate", policy.Calibrate),
+            ("hasRule", policy.HasRule),
         ];
         return settings
             .Where(setting => setting.IsSet)

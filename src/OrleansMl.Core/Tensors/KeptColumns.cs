@@ -15,9 +15,10 @@ public static class KeptColumns
 
     // An entry lives as long as the version's signature is cached.
     private static readonly ConditionalWeakTable<ModelSignature, ModelSignature> Extended = [];
+    private static readonly ConditionalWeakTable<RetrainingPolicy, string[]> OfPolicies = [];
 
     public static IReadOnlyList<string> Of(RetrainingPolicy? policy) =>
-        policy is { Key: { } key } ? [.. policy.Keep.Prepend(key).Distinct()] : policy?.Keep ?? [];
+        policy is null ? [] : OfPolicies.GetValue(policy, List);
 
     public static bool IsKey(string value) => FindKeyProblem(value) is null;
 
@@ -101,6 +102,15 @@ public static class KeptColumns
 
         return (request with { Inputs = rest }, kept);
     }
+
+    private static string[] List(RetrainingPolicy policy) =>
+        [
+            .. policy
+                .Keep.Prepend(policy.Key)
+                .Append(policy.HasRule ? RetrainingPolicy.RuleColumn : null)
+                .OfType<string>()
+                .Distinct(),
+        ];
 
     private static string?[] Read(
         InferenceTensor tensor,

@@ -9,6 +9,9 @@ namespace OrleansMl.Contracts.Serving.Retraining;
 [Alias("oml.RetrainingPolicy")]
 public sealed record RetrainingPolicy
 {
+    /// <summary>The column in which a request sends the prediction of the application's rule, and in which it is stored. It is never an input of a trained model.</summary>
+    public const string RuleColumn = "rule_prediction";
+
     /// <summary>
     /// A column of the requests that identifies a case, such as an order number. Outcomes can then be reported by its value. The model need
     /// not use the column.
@@ -71,6 +74,11 @@ public sealed record RetrainingPolicy
     /// <summary>How many new outcomes start a cycle, from 1 to 100,000. Null means a twentieth of the rows so far, from 50 to 5,000.</summary>
     [Id(8)]
     public int? MinOutcomes { get; init; }
+
+    /// <summary>Whether requests send the prediction of the application's rule in <see cref="RuleColumn"/>, so that the rule is scored against the model.</summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasRule { get; init; }
 
     // Release 0.8.0 cannot read a null in this field, so the third state has its own.
     [Id(4)]

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Datasets.Origins;
 
 namespace OrleansMl.Core.Datasets.Outcomes;
@@ -16,7 +17,7 @@ public static class OutcomeSource
     private const string Prefix = DatasetSources.Outcomes;
 
     public static IReadOnlyList<string> Columns { get; } =
-    [IdColumn, RowColumn, TimeColumn, KnownAtColumn, WeightColumn, CauseColumn];
+    [IdColumn, RowColumn, TimeColumn, KnownAtColumn, WeightColumn, CauseColumn, RetrainingPolicy.RuleColumn];
 
     /// <summary>Returns the source of each version of a model's datasets.</summary>
     public static string Of(string model) => Prefix + model;

@@ -81,7 +81,7 @@ public sealed class ModelPredictor(
                     signatures.HasNoFeatures(route.Version)
                     && !signatures.NeedsPreparation(route.Version)
                     && route.Snapshot.Serving.Policy.Retraining
-                        is not ({ Key: not null } or { Keep.Count: > 0 })
+                        is not ({ Key: not null } or { Keep.Count: > 0 } or { HasRule: true })
                     && route.Snapshot.Serving.Policy.Withdrawn is null
                 )
                     ? PredictCoreAsync(route, request, cancellationToken)
