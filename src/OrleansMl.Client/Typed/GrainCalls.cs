@@ -2,8 +2,10 @@ using Orleans;
 using OrleansMl.Client.Grains;
 using OrleansMl.Client.Models;
 using OrleansMl.Client.Serving;
+using OrleansMl.Client.Typed.Learners;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Erasure;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -190,6 +192,18 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
 
     public Task<WorkSnapshot> WaitForTaskAsync(string task, CancellationToken token) =>
         CallAsync(() => grains.GetGrain<IWorkGrain>(task).WaitForEndAsync(token), token);
+
+    public Task<ErasureReceipt> SubmitErasureAsync(
+        ErasureRequest request,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () => grains.GetGrain<IErasureGrain>(request.Id!).SubmitAsync(request, token),
+            token
+        );
+
+    public Task<ErasureReceipt> GetErasureAsync(string id, CancellationToken token) =>
+        CallAsync(() => grains.GetGrain<IErasureGrain>(id).GetAsync(token), token);
 
     public ILearnerCalls Learner(string topic, string name) =>
         new GrainLearnerCalls(grains.GetGrain<ILearnerGrain>(topic), name);

@@ -2,7 +2,9 @@ using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Client.Grains;
 using OrleansMl.Client.Serving;
+using OrleansMl.Client.Typed.Learners;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Erasure;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -141,6 +143,14 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
 
     public Task<WorkSnapshot> WaitForTaskAsync(string task, CancellationToken token) =>
         client.Work.WatchAsync(task, token).LastAsync(token).AsTask();
+
+    public Task<ErasureReceipt> SubmitErasureAsync(
+        ErasureRequest request,
+        CancellationToken token
+    ) => client.Erasures.SubmitAsync(request, token);
+
+    public Task<ErasureReceipt> GetErasureAsync(string id, CancellationToken token) =>
+        client.Erasures.GetAsync(id, token);
 
     public ILearnerCalls Learner(string topic, string name) =>
         new HttpLearnerCalls(client.Topics.Learner(topic, name));

@@ -1,5 +1,7 @@
 using OrleansMl.Client.Serving;
+using OrleansMl.Client.Typed.Learners;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Erasure;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -91,6 +93,11 @@ internal interface IClusterCalls
     Task<WorkSnapshot> ResumeTaskAsync(string task, CancellationToken token);
 
     Task<WorkSnapshot> WaitForTaskAsync(string task, CancellationToken token);
+
+    /// <param name="request">It has an ID, so that a repetition is the same erasure.</param>
+    Task<ErasureReceipt> SubmitErasureAsync(ErasureRequest request, CancellationToken token);
+
+    Task<ErasureReceipt> GetErasureAsync(string id, CancellationToken token);
 
     ILearnerCalls Learner(string topic, string name);
 

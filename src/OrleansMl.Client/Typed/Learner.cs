@@ -1,4 +1,5 @@
 using OrleansMl.Client.Rows;
+using OrleansMl.Client.Typed.Learners;
 using OrleansMl.Contracts.Serving.Learners;
 
 namespace OrleansMl.Client.Typed;

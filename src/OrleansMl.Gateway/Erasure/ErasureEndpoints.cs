@@ -7,7 +7,6 @@ using OrleansMl.Contracts.Erasure;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Erasure;
@@ -60,19 +59,16 @@ internal static class ErasureEndpoints
     )
     {
         var request = await RequestBodies.ReadJsonAsync<ErasureRequest>(context);
-        Require(context, request.Record is { } record ? record.Project : request.Project);
+        Require(context, ErasureAccess.ProjectOf(request));
 
         var receipt = await erasures.SubmitAsync(
             request,
             Caller.Name(context),
             context.RequestAborted
         );
-        var values = request.Record is null
-            ? Plurals.Count(request.Values.Count, "value")
-            : $"the values of {receipt.RecordId}";
         AuditTrail.AddDetail(
             context,
-            $"{values}{(request.DryRun ? ", dry run" : "")}{(request.Retrain ? ", retrain" : "")}{(request.DeleteModels ? ", delete models" : "")}{(request.Match is ErasureMatch.Everywhere ? ", everywhere" : "")}{(request.Unrelated is [_, ..] names ? $", {names.Count} declared unrelated" : "")}",
+            ErasureAccess.Describe(request, receipt),
             $"erasure/{receipt.Id}"
         );
         context.Response.Headers.Location = $"/api/v1/erasures/{receipt.Id}";
@@ -89,7 +85,9 @@ internal static class ErasureEndpoints
         [
             .. erasures
                 .Select(erasure => erasure.Record)
-                .Where(record => Administers(context, record.Project))
+                .Where(record =>
+                    ErasureAccess.FindDenial(Caller.Of(context).Grant, record.Project) is null
+                )
                 .DistinctBy(record => (record.Id, record.Project, record.Hashes[0])),
         ];
     }
@@ -138,18 +136,9 @@ internal static class ErasureEndpoints
         return erasure;
     }
 
-    private static bool Administers(HttpContext context, string? project) =>
-        project is null
-            ? Caller.Of(context).Grant.HasEverywhere(Permission.Administer)
-            : Caller.Of(context).Grant.Has(Permission.Administer, project);
-
     private static void Require(HttpContext context, string? project)
     {
-        if (project is not null)
-            Caller.RequireProject(context, project);
-        else if (!Administers(context, project: null))
-            throw RequestException.InsufficientScope(
-                $"'{Caller.Name(context)}' is not a cluster administrator, and cannot use erasures that cover all projects. Name a project."
-            );
+        if (ErasureAccess.FindDenial(Caller.Of(context).Grant, project) is { } denial)
+            throw RequestException.InsufficientScope(denial);
     }
 }

@@ -436,6 +436,8 @@ internal static class AccessTable
         POST /api/v1/erasures <- {"project":"%"}
         GET /api/v1/erasures/{id}
         DELETE /api/v1/erasures/{id}
+        IErasureGrain.SubmitAsync
+        IErasureGrain.GetAsync
         PUT /api/v1/shares/{kind}/{name}/{project} => /api/v1/shares/model/$/default
         DELETE /api/v1/shares/{kind}/{name}/{project} => /api/v1/shares/model/$/default
 

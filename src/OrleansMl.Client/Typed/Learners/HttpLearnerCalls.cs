@@ -2,7 +2,7 @@ using System.Text.Json;
 using OrleansMl.Client.Serving.Events;
 using OrleansMl.Contracts.Serving.Learners;
 
-namespace OrleansMl.Client.Typed;
+namespace OrleansMl.Client.Typed.Learners;
 
 /// <inheritdoc cref="ILearnerCalls"/>
 internal sealed class HttpLearnerCalls(ILearnerClient client) : ILearnerCalls

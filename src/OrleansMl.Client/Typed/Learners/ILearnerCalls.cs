@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving.Learners;
 
-namespace OrleansMl.Client.Typed;
+namespace OrleansMl.Client.Typed.Learners;
 
 /// <summary>The calls of <see cref="ILearnerGrain"/> for one learner, over either transport.</summary>
 internal interface ILearnerCalls

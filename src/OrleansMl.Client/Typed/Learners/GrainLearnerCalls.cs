@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving.Learners;
 
-namespace OrleansMl.Client.Typed;
+namespace OrleansMl.Client.Typed.Learners;
 
 /// <inheritdoc cref="ILearnerCalls"/>
 internal sealed class GrainLearnerCalls(ILearnerGrain grain, string name) : ILearnerCalls
