@@ -11,6 +11,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
+using static OrleansMl.Testing.FakeCalls;
 
 namespace OrleansMl.Testing;
 
@@ -147,13 +148,6 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
             cancellationToken
         );
 
-    // As with a real model, errors are thrown when the task is awaited.
-    private static async Task<T> RunAsync<T>(Func<T> call, CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        return await Task.FromResult(call());
-    }
-
     private string? FindId(object key) =>
         Key is null
             ? throw new InvalidInputException(
@@ -186,12 +180,7 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
 
     private Prediction<TLabel> Record(TRow row)
     {
-        var id = new PredictionId(
-            1,
-            0,
-            TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(),
-            BitConverter.ToUInt64(Guid.NewGuid().ToByteArray())
-        );
+        var id = NewId();
         var prediction = new Prediction<TLabel>
         {
             Value = predict(row),

@@ -1,9 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using OrleansMl.Client.Typed;
+using OrleansMl.Client.Typed.Recommendations;
 
 namespace OrleansMl.Testing;
 
-/// <summary>Registers fakes. Each replaces the registration of <c>AddModel</c>, <c>AddPredictor</c> or <c>AddTopic</c>, whether that comes before or after.</summary>
+/// <summary>Registers fakes. Each replaces the registration of <c>AddModel</c>, <c>AddPredictor</c>, <c>AddRecommender</c> or <c>AddTopic</c>, whether that comes before or after.</summary>
 public static class FakeServiceCollectionExtensions
 {
     /// <summary>Registers a model that computes its predictions with a function.</summary>
@@ -23,6 +25,21 @@ public static class FakeServiceCollectionExtensions
         services
             .AddKeyedSingleton<IPredictor<TRow, TLabel>>(model, fake)
             .AddPredictor<TRow, TLabel>(model);
+
+    /// <summary>Registers a recommender whose lists come from a function. To replace its topic too, call <see cref="AddFakeTopic"/>.</summary>
+    public static IServiceCollection AddFakeRecommender<TUser, TItem>(
+        this IServiceCollection services,
+        string model,
+        FakeRecommender<TUser, TItem> fake
+    )
+        where TItem : notnull
+    {
+        services.AddKeyedSingleton<IRecommender<TUser, TItem>>(model, fake);
+        services.TryAddSingleton(provider =>
+            provider.GetRequiredKeyedService<IRecommender<TUser, TItem>>(model)
+        );
+        return services;
+    }
 
     /// <summary>Registers a topic that keeps its events in memory.</summary>
     public static IServiceCollection AddFakeTopic<TRow>(

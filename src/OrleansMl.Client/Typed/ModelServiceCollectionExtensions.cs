@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using OrleansMl.Client.Typed.Continuous;
+using OrleansMl.Client.Typed.Recommendations;
 using OrleansMl.Contracts;
 
 namespace OrleansMl.Client.Typed;
@@ -40,34 +41,97 @@ public static class ModelServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(rows);
         var definition = new ModelDefinition<TRow, TLabel>(model, label, options ?? new());
+        return services.AddWithSetup<IPredictor<TRow, TLabel>>(model, provider =>
+        {
+            var registered = new RegisteredModel<TRow, TLabel>(provider, definition, rows);
+            return (registered, registered.Setup);
+        });
+    }
+
+    /// <summary>
+    /// Registers a recommender that learns from its topic, as an <see cref="IRecommender{TUser, TItem}"/> with the model's name as its key,
+    /// and that topic as <c>AddTopic</c> does. It is trained, and its continuous training is turned on, in the same way as by <c>AddModel</c>.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="model">The name of a new or existing model.</param>
+    /// <param name="user">The property that identifies a user or a session.</param>
+    /// <param name="item">The property that identifies an item.</param>
+    /// <param name="rows">Returns the events for the first training. It gets a scope of its own, and is called only to train.</param>
+    /// <param name="options">The time, the topic of new events, and other settings.</param>
+    /// <exception cref="InvalidInputException">The name, a property or an option is invalid, or the name is already registered.</exception>
+    /// <example>
+    /// <code>
+    /// services.AddRecommender("shop", each => each.CustomerId, each => each.Sku, scope => scope.GetRequiredService&lt;ShopDb&gt;().Purchases);
+    /// </code>
+    /// </example>
+    public static IServiceCollection AddRecommender<TRow, TUser, TItem>(
+        this IServiceCollection services,
+        string model,
+        Expression<Func<TRow, TUser>> user,
+        Expression<Func<TRow, TItem>> item,
+        Func<IServiceProvider, IEnumerable<TRow>> rows,
+        RecommenderOptions<TRow>? options = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(rows);
+        var definition = new RecommenderDefinition<TRow, TUser, TItem>(
+            model,
+            user,
+            item,
+            options ?? new()
+        );
+        var topic = definition.Topic;
+        services.AddWithSetup<IRecommender<TUser, TItem>>(model, provider =>
+        {
+            var registered = new RegisteredRecommender<TRow, TUser, TItem>(
+                provider,
+                definition,
+                rows
+            );
+            return (registered, registered.Setup);
+        });
+        services.TryAddKeyedSingleton<ITopic<TRow>>(topic, (provider, _) =>
+            new Topic<TRow>(provider.GetRequiredService<OrleansMlContext>().Cluster, topic)
+            {
+                IsCreatedOnDemand = true,
+            }
+        );
+        return services.AddTopic<TRow>(topic);
+    }
+
+    /// <summary>Registers a model's service, whose setup begins once the host has started.</summary>
+    private static IServiceCollection AddWithSetup<TService>(
+        this IServiceCollection services,
+        string model,
+        Func<IServiceProvider, (TService Service, BackgroundSetup Setup)> create
+    )
+        where TService : class
+    {
         if (services.Any(each => Is<ModelStartup>(each, model)))
             throw new InvalidInputException(
-                $"AddModel was called twice for the model '{model}'. Give each model its own name."
+                $"The model '{model}' was registered twice. Give each model its own name."
             );
 
         // A plain predictor would never train. A fake is an instance, and stays.
         foreach (
             var plain in services
-                .Where(each => Is<IPredictor<TRow, TLabel>>(each, model))
+                .Where(each => Is<TService>(each, model))
                 .Where(each => each.KeyedImplementationFactory is not null)
                 .ToList()
         )
             services.Remove(plain);
 
         services.AddKeyedSingleton(model, (provider, _) =>
-            new ModelStartup(() =>
-                provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
-            )
+            new ModelStartup(() => provider.GetRequiredKeyedService<TService>(model))
         );
-        services.TryAddKeyedSingleton<IPredictor<TRow, TLabel>>(model, (provider, _) =>
+        services.TryAddKeyedSingleton(model, (provider, _) =>
         {
-            var registered = new RegisteredModel<TRow, TLabel>(provider, definition, rows);
-            provider.GetRequiredKeyedService<ModelStartup>(model).SetUp = registered.SetUpAsync;
-            return registered;
+            var (service, setup) = create(provider);
+            provider.GetRequiredKeyedService<ModelStartup>(model).SetUp = setup.RunAsync;
+            return service;
         });
-        services.TryAddSingleton(provider =>
-            provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
-        );
+        services.TryAddSingleton(provider => provider.GetRequiredKeyedService<TService>(model));
         return services.AddSingleton<IHostedService>(provider =>
             provider.GetRequiredKeyedService<ModelStartup>(model)
         );

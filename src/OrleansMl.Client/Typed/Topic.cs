@@ -10,6 +10,9 @@ internal sealed class Topic<TRow>(IClusterCalls cluster, string name) : ITopic<T
 
     public string Name => name;
 
+    /// <summary>Whether publishing creates a missing topic. A registered recommender gets events before its first training has done that.</summary>
+    public bool IsCreatedOnDemand { get; init; }
+
     public async Task CreateAsync(
         TopicSpec? settings = null,
         CancellationToken cancellationToken = default
@@ -25,16 +28,27 @@ internal sealed class Topic<TRow>(IClusterCalls cluster, string name) : ITopic<T
         string? key = null,
         CancellationToken cancellationToken = default
     ) =>
-        cluster.PublishAsync(
-            name,
-            [
-                new EventMessage
-                {
-                    Id = id ?? CommandId.New(TimeProvider.System),
-                    Key = key,
-                    Data = RowType.Write(row, _columns),
-                },
-            ],
+        PublishAsync(
+            new EventMessage
+            {
+                Id = id ?? CommandId.New(TimeProvider.System),
+                Key = key,
+                Data = RowType.Write(row, _columns),
+            },
             cancellationToken
         );
+
+    private async Task PublishAsync(EventMessage message, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await cluster.PublishAsync(name, [message], cancellationToken);
+        }
+        catch (OrleansMlException error)
+            when (IsCreatedOnDemand && error.Code == OrleansMlErrorCodes.NotFound)
+        {
+            await CreateAsync(settings: null, cancellationToken);
+            await cluster.PublishAsync(name, [message], cancellationToken);
+        }
+    }
 }

@@ -1,6 +1,4 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Retraining;
 
 namespace OrleansMl.Client.Typed.Continuous;
@@ -17,42 +15,33 @@ internal sealed partial class ModelSetup<TRow, TLabel>(
 
     private static readonly TimeSpan PolicyCheckInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly TrainingMarks _marks = new(definition.RowClass, definition.Fingerprint);
-
-    // Kept for a retry, in case only the alias could not be set.
-    private int? _trained;
+    private readonly FirstTraining _training = new(
+        services,
+        ml,
+        definition.Name,
+        new(definition.RowClass, definition.Fingerprint),
+        definition.Training.AlwaysPromote
+    );
 
     private IClusterCalls Cluster => ml.Cluster;
 
     private string Name => definition.Name;
 
     /// <summary>Trains a version, unless one was trained for the class and the options.</summary>
-    public async Task TrainAsync(CancellationToken cancellationToken)
-    {
-        var model = await Cluster.FindModelAsync(Name, cancellationToken);
-        if (_marks.Find(model) is { } version)
-        {
-            await FinishPromotionAsync(version, cancellationToken);
-            return;
-        }
-
-        if (_trained is null || model?.HasVersion(_trained.Value) is not true)
-        {
-            await using var scope = services.CreateAsyncScope();
-            var trained = await ml.TrainAsync(
-                rows(scope.ServiceProvider)
-                    ?? throw new InvalidOperationException("The function 'rows' returned null."),
-                definition.Selector,
-                Name,
-                definition.Training,
-                cancellationToken
-            );
-            _trained = trained.Run.Version!.Value.Version;
-        }
-
-        await _marks.SetAsync(Cluster, Name, _trained.Value, cancellationToken);
-        _trained = null;
-    }
+    public Task TrainAsync(CancellationToken cancellationToken) =>
+        _training.EnsureAsync(
+            async scope =>
+                (
+                    await ml.TrainAsync(
+                        FirstTraining.Require(rows(scope)),
+                        definition.Selector,
+                        Name,
+                        definition.Training,
+                        cancellationToken
+                    )
+                ).Run,
+            cancellationToken
+        );
 
     /// <summary>Turns continuous training on, and returns once requests are stored and the first calibration exists.</summary>
     public async Task StartLoopAsync(CancellationToken cancellationToken)
@@ -60,7 +49,7 @@ internal sealed partial class ModelSetup<TRow, TLabel>(
         var policy = (await Cluster.GetPolicyAsync(Name, cancellationToken)).Policy.Retraining;
         if (policy is { IsStopped: true })
         {
-            LogStopped(ml.Logger, Name);
+            BackgroundSetup.LogStopped(ml.Logger, Name);
             return;
         }
 
@@ -76,36 +65,6 @@ internal sealed partial class ModelSetup<TRow, TLabel>(
         await WaitForKeptColumnsAsync(cancellationToken);
         if (definition.IsCalibrated && status is { Calibration: null, Run: { } run })
             await Cluster.WaitForCycleAsync(Name, run, cancellationToken);
-    }
-
-    /// <summary>Decides a version that had to wait for a canary release or an approval. A decided one stays as it is, also after a rollback.</summary>
-    private async Task FinishPromotionAsync(int number, CancellationToken cancellationToken)
-    {
-        if (
-            await Cluster.FindVersionAsync(Name, number, cancellationToken)
-            is not {
-                RowClass: not null,
-                Promotion: { Promoted: false, Previous: not null, State: null },
-                Lineage.Run: { } run,
-            }
-        )
-            return;
-
-        if (await Cluster.FindRunAsync(run.Value, cancellationToken) is null)
-            return;
-
-        RunPromotion promotion;
-        do
-        {
-            promotion = await Cluster.PromoteAsync(
-                run.Value,
-                checkOnly: false,
-                definition.Training.AlwaysPromote,
-                cancellationToken
-            );
-        } while (promotion.State is RunPromotionStates.Running);
-        if (promotion.State is RunPromotionStates.Pending or RunPromotionStates.Rejected)
-            LogNotServed(ml.Logger, Name, number, promotion.Reason);
     }
 
     // Silos learn of a policy one by one, and a request without its key could get no outcome.
@@ -126,21 +85,7 @@ internal sealed partial class ModelSetup<TRow, TLabel>(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Model {Model} does not learn from outcomes, because an operator stopped its continuous training. 'oml model retrain --continuous' starts it again"
-    )]
-    private static partial void LogStopped(ILogger logger, string model);
-
-    [LoggerMessage(
-        LogLevel.Warning,
         "Continuous training of model {Model} belongs to a later class, so this class's version {Version} is not updated. If this class is to stay, give that version the alias 'champion' and restart"
     )]
     private static partial void LogEarlierClass(ILogger logger, string model, int version);
-
-    [LoggerMessage(LogLevel.Warning, "Version {Version} of model {Model} is not served: {Reason}")]
-    private static partial void LogNotServed(
-        ILogger logger,
-        string model,
-        int version,
-        string reason
-    );
 }

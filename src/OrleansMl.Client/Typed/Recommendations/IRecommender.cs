@@ -47,4 +47,11 @@ public interface IRecommender<in TUser, TItem>
         TItem chosen,
         CancellationToken cancellationToken = default
     );
+
+    /// <summary>
+    /// Waits until <c>AddRecommender</c> has a version and has turned continuous training on. That begins after the host's start, so do not
+    /// await it in a startup task. Other recommenders only check that the model exists.
+    /// </summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the rows, the options or the caller, or the run failed. The setup is still retried.</exception>
+    Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
 }

@@ -65,6 +65,13 @@ internal sealed class Recommender<TUser, TItem>(
             cancellationToken
         );
 
+    public Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) =>
+        cluster.Inference.DescribeAsync(
+            outcomes.Name,
+            new() { Reference = reference },
+            cancellationToken
+        );
+
     private static string ToText(object? id) =>
         Cells.ToCategory(
             id ?? throw new InvalidInputException("Expected the ID of a user or an item, got null.")

@@ -6,10 +6,10 @@ namespace OrleansMl.Client.Typed.Recommendations;
 /// <typeparam name="TRow">Your class, which describes one event.</typeparam>
 public sealed record RecommenderOptions<TRow>
 {
-    /// <summary>The property with each event's time. Without it, events have no order, and there can be no <see cref="Topic"/>.</summary>
+    /// <summary>The property with each event's time. Without it, events have no order, and there can be no <see cref="Topic"/>. <c>AddRecommender</c> defaults to the only date of the class.</summary>
     public Expression<Func<TRow, object?>>? Time { get; init; }
 
-    /// <summary>The topic to which you publish new events as <typeparamref name="TRow"/>. It is created if necessary.</summary>
+    /// <summary>The topic to which you publish new events as <typeparamref name="TRow"/>. It is created if necessary. <c>AddRecommender</c> defaults to <c>MODEL-events</c>.</summary>
     public string? Topic { get; init; }
 
     /// <summary>Whether lists may include items that the user has taken. Default: true if at least 1% of the events are repeats.</summary>
