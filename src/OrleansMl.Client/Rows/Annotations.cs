@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace OrleansMl.Client.Rows;
 
-/// <summary>Reads the attributes of ML.NET and Entity Framework by name, so that the client depends on neither.</summary>
+/// <summary>Reads attributes by name, so that the client depends on neither ML.NET nor Entity Framework.</summary>
 internal static class Annotations
 {
     public const string ColumnName = "ColumnNameAttribute";
@@ -15,6 +15,7 @@ internal static class Annotations
     public const string NotMapped = "NotMappedAttribute";
     public const string Owned = "OwnedAttribute";
     public const string PrimaryKey = "PrimaryKeyAttribute";
+    public const string RenamedFrom = "OrleansMl.Client.Typed.RenamedFromAttribute";
     public const string VectorType = "VectorTypeAttribute";
 
     public static bool Has(this MemberInfo member, string attribute) =>

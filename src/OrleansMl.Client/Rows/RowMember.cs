@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Client.Rows;
 
 /// <summary>A property or field of an application's class, seen as a column.</summary>
-/// <param name="Column">The member's name, unless <c>[JsonPropertyName]</c> renames it. In an owned type, it has a prefix, as in <c>To_Country</c>.</param>
+/// <param name="Column">The member's name, unless <c>[RenamedFrom]</c> or <c>[JsonPropertyName]</c> gives another. In an owned type, it has a prefix, as in <c>To_Country</c>.</param>
 /// <param name="Owner">The row's type, or the owned type that has the member.</param>
 /// <param name="Type">The member's type, without <see cref="Nullable{T}"/>.</param>
 internal sealed record RowMember(
@@ -30,6 +30,9 @@ internal sealed record RowMember(
     /// <summary>The number of elements that <c>[VectorType]</c> declares, or 0.</summary>
     public int VectorLength { get; } =
         Member.ArgumentsOf<int>(Annotations.VectorType).DefaultIfEmpty().Aggregate((a, b) => a * b);
+
+    /// <summary>The version of a label's meaning; null for other members, and for a label whose caller takes any version.</summary>
+    public int? LabelVersion { get; init; }
 
     /// <summary>The members that lead from the row to this one, which is the last.</summary>
     public IEnumerable<RowMember> Path => Parent?.Path.Append(this) ?? [this];

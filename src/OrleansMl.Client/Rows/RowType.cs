@@ -26,7 +26,7 @@ internal static class RowType
                 JsonNumberHandling.AllowNamedFloatingPointLiterals
                 | JsonNumberHandling.AllowReadingFromString,
             Converters = { new JsonStringEnumConverter() },
-            TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+            TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { KeepColumns } },
         };
 
     /// <summary>Returns the readable members of a type; none for a dictionary.</summary>
@@ -142,6 +142,35 @@ internal static class RowType
         json.WriteEndObject();
         json.Flush();
         return buffer.WrittenMemory;
+    }
+
+    /// <summary>Gives renamed properties their earlier columns.</summary>
+    private static void KeepColumns(JsonTypeInfo type)
+    {
+        List<(JsonPropertyInfo Property, MemberInfo Member)> renamed = [];
+        foreach (var property in type.Properties)
+        {
+            if (
+                property.AttributeProvider is not MemberInfo member
+                || !member.Has(Annotations.RenamedFrom)
+            )
+                continue;
+
+            property.Name = member.ArgumentsOf<string>(Annotations.RenamedFrom).FirstOrDefault()
+                ?? "";
+            renamed.Add((property, member));
+        }
+
+        foreach (var (property, member) in renamed)
+        {
+            if (
+                string.IsNullOrWhiteSpace(property.Name)
+                || type.Properties.Count(other => other.Name == property.Name) > 1
+            )
+                throw new InvalidInputException(
+                    $"[RenamedFrom] of {type.Type.Name}.{member.Name}: expected an earlier name that no other property has, got '{property.Name}'."
+                );
+        }
     }
 
     private static object? ToCell(RowMember column, object? value) =>

@@ -40,6 +40,8 @@ internal sealed class LabelReader<TLabel>
             );
 
         var output = FindOutput(label);
+        var column = output.Column ?? output.Name;
+        LabelName = label?.HasColumn(column) is true ? column : label?.Column;
         _hasThreshold = _signature.Outputs.Any(each => each.Threshold is not null);
         var isLabel = output.Datatype is "BYTES" or "BOOL" or "INT64" or "INT32";
         if (!isLabel && (_signature.ClassLabels.Count == 0 || _signature.Task == "regression"))
@@ -76,6 +78,9 @@ internal sealed class LabelReader<TLabel>
             _names = ["false", "true"];
         _classes = Array.ConvertAll(_names, ParseClass);
     }
+
+    /// <summary>The label that reports name, as the version spells it; null if the caller has named none.</summary>
+    public string? LabelName { get; }
 
     public bool IsRegression =>
         _scores is null
@@ -204,7 +209,7 @@ internal sealed class LabelReader<TLabel>
                 && (label is null || _signature.Inputs.All(input => input.Kind is null))
                     ? only
                     : throw new InvalidInputException(
-                        $"The model {_model} predicts {string.Join(", ", candidates.Select(output => $"'{output.Column ?? output.Name}'"))}, {(label is null ? "so name the label's property" : $"but the label is {label.Place}")}."
+                        $"The model {_model} predicts {string.Join(", ", candidates.Select(output => $"'{output.Column ?? output.Name}'"))}, {(label is null ? "so name the label's property" : $"but the label is {label.Place}{(label.LabelVersion > 1 ? $", whose column is '{label.Column}'" : "")}")}."
                     )
             );
     }
@@ -212,9 +217,7 @@ internal sealed class LabelReader<TLabel>
     /// <summary>Of several outputs for one column, such as quantiles, only the one with the column's name is its prediction.</summary>
     private TensorSignature? FindOutputOf(RowMember label, List<TensorSignature> candidates)
     {
-        var matches = candidates.FindAll(output =>
-            RowType.Find([label], output.Column ?? output.Name) is not null
-        );
+        var matches = candidates.FindAll(output => label.Accepts(output.Column ?? output.Name));
 
         // Outputs such as a forecast's bounds only accompany the first one, and are named after it.
         if (

@@ -22,6 +22,12 @@ public sealed record ModelOptions<TRow, TLabel>
     /// </summary>
     public Func<TRow, TLabel>? Rule { get; init; }
 
+    /// <summary>
+    /// The version of the label's meaning, from 1. Raise it when the definition changes but the property does not. The model then starts
+    /// again from your rows, and learns no outcome that is reported for another version. Default 1.
+    /// </summary>
+    public int LabelVersion { get; init; } = 1;
+
     /// <summary>Properties that are stored with each row even if they are no inputs, at most 20. Name a person's key, so that an erasure finds the rows.</summary>
     public IReadOnlyList<Expression<Func<TRow, object?>>> Keep { get; init; } = [];
 

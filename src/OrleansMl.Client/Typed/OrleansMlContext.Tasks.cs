@@ -262,7 +262,7 @@ public sealed partial class OrleansMlContext
         {
             Model = model,
             Dataset = options.Dataset ?? model,
-            RowClass = Fingerprints.OfClass(typeof(TRow)),
+            RowClass = Fingerprints.OfClass(typeof(TRow), columns.Label),
             Import = columns.Import,
             Document = document,
             IsSearch = options.Kind is ModelKind.Auto,

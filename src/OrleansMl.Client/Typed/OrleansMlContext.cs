@@ -100,7 +100,7 @@ public sealed partial class OrleansMlContext
     {
         ArgumentNullException.ThrowIfNull(rows);
         options ??= new();
-        var member = RowType.Select(label);
+        var member = RowType.Select(label).At(options.LabelVersion);
         RequireName(model, nameof(model));
         _cluster.RequireStarted();
         var joined = await JoinedViews.FindColumnsAsync(_cluster, options.Yaml, cancellationToken);
@@ -239,7 +239,7 @@ public sealed partial class OrleansMlContext
 
         async Task<TrainingRunSnapshot> SubmitAsync()
         {
-            var selected = await CreateSelector<TRow>(model, InferenceCallOptions.Default)
+            var selected = await CreateSelector<TRow>(model, member, InferenceCallOptions.Default)
                 .SelectAsync(
                     served =>
                         (served.Version, new LabelReader<TLabel>(served, member).IsRegression),
@@ -293,7 +293,7 @@ public sealed partial class OrleansMlContext
             RequireName(model, nameof(model)),
             label,
             options ?? InferenceCallOptions.Default,
-            CreateSelector<TRow>(model, options ?? InferenceCallOptions.Default),
+            CreateSelector<TRow>(model, label, options ?? InferenceCallOptions.Default),
             _logger
         )
         {
@@ -301,9 +301,14 @@ public sealed partial class OrleansMlContext
             Windows = windows,
         };
 
-    private VersionSelector CreateSelector<TRow>(string model, InferenceCallOptions options) =>
-        new(_cluster, model, Fingerprints.OfClass(typeof(TRow)), options, _logger)
+    private VersionSelector CreateSelector<TRow>(
+        string model,
+        RowMember? label,
+        InferenceCallOptions options
+    ) =>
+        new(_cluster, model, Fingerprints.OfClass(typeof(TRow), label), options, _logger)
         {
+            FollowsLabel = label?.LabelVersion is null,
             FindTraining = () => _trainings.GetValueOrDefault(model),
         };
 

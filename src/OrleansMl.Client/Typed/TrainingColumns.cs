@@ -24,7 +24,8 @@ internal sealed class TrainingColumns<TRow>
         IReadOnlySet<string>? joined = null
     )
     {
-        Options = options with { Splits = options.Splits ?? SplitByQuery(options.Yaml) };
+        Label = label;
+        Options = options with { Splits = ToColumns(options.Splits) ?? SplitByQuery(options.Yaml) };
         var ignored = options.Ignore.Select(RowType.Select).ToList();
         if (label is not null && ignored.Exists(member => member.Name == label.Name))
             throw new InvalidInputException(
@@ -103,6 +104,8 @@ internal sealed class TrainingColumns<TRow>
 
     public TrainingOptions<TRow> Options { get; }
 
+    public RowMember? Label { get; }
+
     public ColumnRoles Roles { get; }
 
     public WindowPlan? Windows { get; }
@@ -146,6 +149,31 @@ internal sealed class TrainingColumns<TRow>
                     ),
             ]
             : [];
+
+    // Splits are written with nameof, which follows a renamed property while its column stays.
+    private SplitPolicy? ToColumns(SplitPolicy? splits)
+    {
+        return splits is null
+            ? null
+            : splits with
+            {
+                Time = ToColumn(splits.Time),
+                Group = ToColumn(splits.Group),
+                StratifyBy = ToColumn(splits.StratifyBy),
+                Column = ToColumn(splits.Column),
+                Key = ToColumn(splits.Key),
+            };
+
+        string? ToColumn(string? name)
+        {
+            var members = RowType.FlatMembersOf(typeof(TRow));
+            var member = members.FirstOrDefault(each => each.Column == name)
+                ?? members.FirstOrDefault(each => each.Name == name);
+            return member is null ? name
+                : member.Name == Label?.Name ? Label.Column
+                : member.Column;
+        }
+    }
 
     private static string List(List<RowMember> members) =>
         string.Join(", ", members.Select(member => member.Place));

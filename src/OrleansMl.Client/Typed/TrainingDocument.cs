@@ -54,7 +54,7 @@ internal static class TrainingDocument
                 model,
                 dataset,
                 Output(
-                    label.Column,
+                    label,
                     type,
                     ("threshold", threshold),
                     ("sample_weight", columns.Roles.Weight?.Column)
@@ -85,6 +85,19 @@ internal static class TrainingDocument
             ("type", type),
             .. settings,
         ])!;
+    }
+
+    // Callers find the prediction under the same name in every version of the label.
+    private static JsonObject Output(
+        RowMember label,
+        string type,
+        params (string Key, JsonNode? Value)[] settings
+    )
+    {
+        var output = Output(label.FirstColumn(), type, settings);
+        if (label.LabelVersion > 1)
+            output["column"] = label.Column;
+        return output;
     }
 
     public static string ForOutput<TRow>(
@@ -260,6 +273,11 @@ internal static class TrainingDocument
         [
             (nameof(options.Costs), options.Costs is not null, ["output_features", "threshold"]),
             (nameof(options.Weight), options.Weight is not null, ["output_features"]),
+            (
+                nameof(options.LabelVersion),
+                options.LabelVersion > 1,
+                ["output_features", "targets"]
+            ),
             (nameof(options.Windows), options.Windows.Count > 0, ["features", "time"]),
             (nameof(options.KnownAt), options.KnownAt is not null, ["outcomes", "time"]),
         ];
@@ -290,7 +308,7 @@ internal static class TrainingDocument
         && !KeysOf(options.Yaml).Overlaps(["trees", "start_from"])
         && RowType
             .FlatMembersOf(typeof(TRow))
-            .Any(member => member.Type == typeof(string) && member.Column != label.Column);
+            .Any(member => member.Type == typeof(string) && member.Name != label.Name);
 
     private static HashSet<string> KeysOf(string? yaml) =>
         (yaml ?? "")

@@ -85,5 +85,8 @@ public sealed record TrainingOptions<TRow>
     /// <summary>The label of a row that has none after a waiting time.</summary>
     internal (TimeSpan Wait, string Label)? DefaultOutcome { get; init; }
 
+    /// <summary>The version of the label's meaning.</summary>
+    internal int LabelVersion { get; init; } = 1;
+
     internal bool HasKind => _kind is not null;
 }

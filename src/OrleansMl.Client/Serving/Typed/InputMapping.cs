@@ -244,7 +244,7 @@ internal sealed class InputMapping<TRow>
             );
 
         _members[name] = member;
-        return member.Column == _label?.Column
+        return member.Name == _label?.Name
             ? throw new InvalidInputException(
                 $"The model {Name} requires {what}, but {member.Place} is the label. Train or export the model without that input."
             )

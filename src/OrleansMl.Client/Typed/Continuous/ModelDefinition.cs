@@ -27,11 +27,13 @@ internal sealed class ModelDefinition<TRow, TLabel>
     {
         Name = OrleansMlContext.RequireName(name, "model");
         Selector = label;
-        Label = RowType.Select(label);
+        Label = SelectLabel(label, options.LabelVersion);
+        RowClass = Fingerprints.OfClass(typeof(TRow), Label);
         Training = options.Training with
         {
             Key = options.Key ?? options.Training.Key,
             Keep = options.Keep,
+            LabelVersion = options.LabelVersion,
         };
 
         Columns = new TrainingColumns<TRow>(Label, Training);
@@ -90,7 +92,7 @@ internal sealed class ModelDefinition<TRow, TLabel>
 
     public RetrainingPolicy Policy { get; }
 
-    public string RowClass { get; } = Fingerprints.OfClass(typeof(TRow));
+    public string RowClass { get; }
 
     /// <summary>A hash of everything but the rows that decides what is trained.</summary>
     public string Fingerprint { get; }
@@ -100,6 +102,25 @@ internal sealed class ModelDefinition<TRow, TLabel>
     private bool IsQuantity =>
         Label.Kind is ColumnKind.Number or ColumnKind.Integer
         && !TrainingDocument.HasClasses(Label, Training);
+
+    private static RowMember SelectLabel(LambdaExpression selector, int version)
+    {
+        if (version < 1)
+            throw new InvalidInputException(
+                Invariant($"LabelVersion: expected at least 1, got {version}.")
+            );
+
+        var label = RowType.Select(selector).At(version);
+        return
+            RowType
+                .FlatMembersOf(typeof(TRow))
+                .FirstOrDefault(each => each.Column == label.Column && each.Name != label.Name)
+                is { Kind: not null } other
+            ? throw new InvalidInputException(
+                $"LabelVersion: this version of {label.Place} needs the column '{label.Column}', which {other.Place} has. Choose another number."
+            )
+            : label;
+    }
 
     private void Check(ModelOptions<TRow, TLabel> options)
     {

@@ -26,6 +26,15 @@ internal static class Fingerprints
                 .Order(StringComparer.Ordinal)
         );
 
+    /// <summary>
+    /// Makes each later version of a label a class of its own, so that silos with an earlier one keep their model version. The result
+    /// ends with the fingerprint of the type.
+    /// </summary>
+    public static string OfClass(Type type, RowMember? label) =>
+        label?.LabelVersion > 1
+            ? $"{Of(OfClass(type), label.Column)}.{OfClass(type)}"
+            : OfClass(type);
+
     private static string Describe(RowMember member)
     {
         var values = member.Type.IsEnum ? Enum.GetNames(member.Type) : [];

@@ -24,6 +24,9 @@ internal sealed partial class VersionSelector(
     /// <summary>Returns the model's training in this process, or null.</summary>
     public Func<Task?>? FindTraining { get; init; }
 
+    /// <summary>Whether the caller has declared no version of its label, so that it gets the newest one of its class.</summary>
+    public bool FollowsLabel { get; init; }
+
     /// <summary>Selects a version. If none fits while this process trains one, waits for it: a silo gets grains before it has trained.</summary>
     public async Task<SelectedVersion<T>> SelectOrWaitAsync<T>(
         Func<ModelDescription, T> bind,
@@ -61,7 +64,7 @@ internal sealed partial class VersionSelector(
 
         // Fitting is not enough: the champion may ignore a property of this class, or give it another meaning.
         if (
-            classes.FindEarlier(rowClass) is { } own
+            classes.FindEarlier(FindClass(classes)) is { } own
             && await TryBindAsync(classes, own.Version, bind, cancellationToken) is { } kept
         )
             return kept;
@@ -83,6 +86,15 @@ internal sealed partial class VersionSelector(
             throw;
         }
     }
+
+    private string FindClass(RowClasses classes) =>
+        classes
+            .Earlier.Select(each => each.RowClass)
+            .Prepend(classes.Current)
+            .FirstOrDefault(each =>
+                FollowsLabel && each?.EndsWith(rowClass, StringComparison.Ordinal) is true
+            )
+        ?? rowClass;
 
     private async Task<SelectedVersion<T>?> TryBindAsync<T>(
         RowClasses classes,
