@@ -317,6 +317,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<ServedInputs>();
         services.AddSingleton<CycleTriggers>();
         services.AddSingleton<OutcomeRows>();
+        services.AddSingleton<ColumnHistories>();
         services.AddSingleton<QualityJoin>();
         services.AddSingleton<QualityReader>();
         services.AddSingleton<QualityGauges>();

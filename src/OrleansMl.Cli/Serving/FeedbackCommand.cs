@@ -37,6 +37,10 @@ internal static class FeedbackCommand
             "--correct",
             "Replace the outcomes that were reported earlier for the same rows."
         );
+        var labelName = command.Option<string?>(
+            "--label-name COLUMN",
+            "The label that the outcomes are about, unless they have a 'labelName'. They then count only for versions that predict it."
+        );
         command.Examples(
             "oml model feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",
             "oml model feedback fashion --file outcomes.json"
@@ -71,12 +75,13 @@ internal static class FeedbackCommand
             foreach (
                 var batch in outcomes
                     .Select(outcome =>
-                        session.Get(correct) && outcome is not null
-                            ? outcome with
+                        outcome is null
+                            ? outcome!
+                            : outcome with
                             {
-                                Correction = true,
+                                Correction = outcome.Correction || session.Get(correct),
+                                LabelName = outcome.LabelName ?? session.Get(labelName),
                             }
-                            : outcome!
                     )
                     .Chunk(Batch)
             )
@@ -123,6 +128,7 @@ internal static class FeedbackCommand
                 Joined = first.Joined + second.Joined,
                 Repeated = first.Repeated + second.Repeated,
                 Ambiguous = first.Ambiguous + second.Ambiguous,
+                Mismatched = first.Mismatched + second.Mismatched,
                 Unknown = first.Unknown + second.Unknown,
                 Corrected = first.Corrected + second.Corrected,
                 Warning = first.Warning ?? second.Warning,
@@ -136,8 +142,10 @@ internal static class FeedbackCommand
             );
         if (total.Quality is { } quality)
             session.Line(
-                $"ground truth: {quality.Joined} joined with predictions, {quality.Repeated} already reported, {quality.Unknown} without a stored prediction"
+                $"ground truth: {quality.Joined} joined with predictions, {quality.Repeated} already reported, {quality.Unknown - quality.Mismatched} without a stored prediction"
             );
+        if (total.Quality is { Mismatched: > 0 and var mismatched })
+            session.Line($"{mismatched} for another label");
         if (Math.Max(total.Corrected, total.Quality?.Corrected ?? 0) is > 0 and var corrected)
             session.Line($"{corrected} corrected");
     }

@@ -20,6 +20,7 @@ internal static class OutcomeFile
         "row",
         "key",
         "label",
+        "labelName",
         "actual",
         "spans",
         "query",
@@ -108,6 +109,7 @@ internal static class OutcomeFile
         {
             "prediction_id" => "prediction",
             "prediction_row" => "row",
+            "labelname" or "label_name" => "labelName",
             var other => other,
         };
 

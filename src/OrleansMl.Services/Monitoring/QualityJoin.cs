@@ -1,10 +1,12 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Retraining.Changes;
 using OrleansMl.Core.Serving.Traffic;
 using static System.FormattableString;
 
@@ -14,6 +16,7 @@ namespace OrleansMl.Services.Monitoring;
 internal sealed partial class QualityJoin(
     OutcomeRows rows,
     QualityReader reader,
+    ColumnHistories histories,
     PredictionIdSigner signer,
     IGrainFactory grains,
     TimeProvider time,
@@ -22,6 +25,16 @@ internal sealed partial class QualityJoin(
 {
     private const string WithoutInputs =
         "Some predictions were made while continuous training was off, or it has left them out. Their outcomes count for the quality, but become no rows.";
+
+    /// <summary>Returns the labels of all versions; null without continuous training, where a report names its version.</summary>
+    public async Task<ColumnHistory?> FindHistoryAsync(
+        ModelSnapshot model,
+        ServingPolicy serving,
+        CancellationToken cancellationToken
+    ) =>
+        serving.Retraining is null
+            ? null
+            : await histories.FindAsync(model, schema: null, cancellationToken);
 
     /// <summary>Joins outcomes with their predictions. Returns null if there are none, or if the model stores no predictions.</summary>
     /// <param name="isRequired">Whether an outcome has only ground truth, so that it is an error if the model cannot use any.</param>
@@ -32,6 +45,7 @@ internal sealed partial class QualityJoin(
         IReadOnlyList<GroundTruthOutcome> outcomes,
         bool isRequired,
         int latestVersion,
+        ColumnHistory? history,
         CancellationToken cancellationToken
     )
     {
@@ -61,6 +75,18 @@ internal sealed partial class QualityJoin(
         if (quality is null || outcomes.Count == 0)
             return null;
 
+        var labels = history ?? ColumnHistory.Of(tasks);
+        outcomes =
+        [
+            .. outcomes.Select(outcome =>
+                outcome.LabelName is { } name && !labels.Predicts(outcome.Version, name)
+                    ? outcome with
+                    {
+                        IsMismatched = true,
+                    }
+                    : outcome
+            ),
+        ];
         var problems = outcomes.Select(FindProblem).ToList();
         var now = time.GetUtcNow();
         var usable = outcomes
@@ -80,6 +106,7 @@ internal sealed partial class QualityJoin(
         )
         {
             ExpectsInputs = retraining is { IsStopped: false },
+            LabelOf = labels.LabelOf,
         };
         var statuses = await rows.JoinAsync(context, retraining, usable, cancellationToken);
         return new JoinResult
@@ -90,11 +117,23 @@ internal sealed partial class QualityJoin(
             Unknown =
                 outcomes.Count
                 - statuses.Count(status =>
-                    status is not (JoinStatus.Unknown or JoinStatus.WithoutInputs)
+                    status
+                        is not (
+                            JoinStatus.Unknown
+                            or JoinStatus.WithoutInputs
+                            or JoinStatus.Mismatched
+                        )
                 ),
+            Mismatched = outcomes.Count(outcome => outcome.IsMismatched),
             Warning = problems.Find(problem => problem is not null)
+                ?? outcomes.Where(outcome => outcome.IsMismatched).Select(Describe).FirstOrDefault()
                 ?? (statuses.Contains(JoinStatus.WithoutInputs) ? WithoutInputs : null),
         };
+
+        string Describe(GroundTruthOutcome mismatched) =>
+            Invariant(
+                $"The report is about the label '{mismatched.LabelName}', but version {mismatched.Version} predicted '{labels.FindLabelColumn(mismatched.Version)}'."
+            );
 
         bool IsSigned(PredictionId id) => signer.IsGenuine(model, id);
 
@@ -109,7 +148,11 @@ internal sealed partial class QualityJoin(
             if (serving.Watch?.Quality is null && PredictionId.Parse(outcome.Id).Experiment == 0)
                 return "Predictions outside the traffic experiment are stored only with a watch.quality section.";
             return tasks.TryGetValue(outcome.Version, out var task)
-                ? (outcome.IsUnobservable ? null : task.Check(outcome, IsSigned))
+                ? (
+                    outcome.IsUnobservable || outcome.IsMismatched
+                        ? null
+                        : task.Check(outcome, IsSigned)
+                )
                 : Invariant($"Version {outcome.Version} was deleted.");
         }
     }

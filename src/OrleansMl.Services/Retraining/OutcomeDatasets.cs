@@ -154,15 +154,7 @@ internal sealed class OutcomeDatasets(
         List<DatasetShard> written = [];
         foreach (var part in parts)
         {
-            var read = await ReadAsync(
-                part.Shard,
-                [
-                    .. part.Schema.IntersectBy(schema.Select(column => column.Name), column =>
-                        column.Name
-                    ),
-                ],
-                cancellationToken
-            );
+            var read = await ReadAsync(part.Shard, part.FindShared(schema), cancellationToken);
             var converted = await ScoringCalls.OffPoolAsync(
                 () => Convert(part, read, schema),
                 cancellationToken
@@ -244,10 +236,7 @@ internal sealed class OutcomeDatasets(
         IReadOnlyList<DatasetColumn> schema
     )
     {
-        List<DatasetColumn> shared =
-        [
-            .. part.Schema.IntersectBy(schema.Select(column => column.Name), column => column.Name),
-        ];
+        var shared = part.FindShared(schema).ConvertAll(part.Rename);
         var change = part.Change ?? (batch => batch);
         return
         [

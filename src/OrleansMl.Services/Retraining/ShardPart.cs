@@ -11,6 +11,9 @@ internal sealed record ShardPart(DatasetShard Shard, IReadOnlyList<DatasetColumn
     /// <summary>Changes the rows, which already have the new version's columns; null to keep them.</summary>
     public Func<DatasetBatch, DatasetBatch>? Change { get; init; }
 
+    /// <summary>The new version's name for each of the shard's columns that has another there.</summary>
+    public IReadOnlyDictionary<string, string>? Renames { get; init; }
+
     /// <summary>Selects the shard's rows by the version that added them.</summary>
     public Func<int, bool> Includes { get; private init; } = _ => true;
 
@@ -35,6 +38,17 @@ internal sealed record ShardPart(DatasetShard Shard, IReadOnlyList<DatasetColumn
                     .Where(part => part.Rows > 0),
             ];
     }
+
+    /// <summary>Returns the shard's columns that the new version has too.</summary>
+    public List<DatasetColumn> FindShared(IReadOnlyList<DatasetColumn> schema) =>
+        [
+            .. Schema.IntersectBy(schema.Select(column => column.Name), column =>
+                Rename(column).Name
+            ),
+        ];
+
+    public DatasetColumn Rename(DatasetColumn column) =>
+        Renames?.GetValueOrDefault(column.Name) is { } name ? column with { Name = name } : column;
 
     /// <summary>Returns the included rows among the shard's batches, each with the version that added it.</summary>
     public IEnumerable<(DatasetBatch Batch, int Version)> Select(IEnumerable<DatasetBatch> batches)

@@ -29,9 +29,17 @@ _NOT_RECORDED = {
 
 
 def report(
-    transport: Transport, name: str, predictions: pd.DataFrame, fields: Mapping[str, Column], correct: bool
+    transport: Transport,
+    name: str,
+    predictions: pd.DataFrame,
+    fields: Mapping[str, Column],
+    correct: bool,
+    label_name: str | None,
 ) -> dict[str, int]:
-    outcomes = [outcome | ({"correction": True} if correct else {}) for outcome in _outcomes_of(predictions, fields)]
+    shared: Json = {"correction": True} if correct else {}
+    if label_name is not None:
+        shared["labelName"] = label_name
+    outcomes = [outcome | shared for outcome in _outcomes_of(predictions, fields)]
     totals = dict.fromkeys(["joined", "counted", "repeated", "unknown", "late"], 0)
     totals["skipped"] = len(predictions) - len(outcomes)
 
@@ -48,6 +56,8 @@ def report(
         if correct:
             corrected = max(result.get("corrected", 0), quality.get("corrected", 0))
             totals["corrected"] = totals.get("corrected", 0) + corrected
+        if label_name is not None:
+            totals["mismatched"] = totals.get("mismatched", 0) + quality.get("mismatched", 0)
         ignores_truth |= not quality and not result.get("late") and any(_GROUND_TRUTH & set(o) for o in chunk)
         reason = reason or quality.get("warning")
 

@@ -43,4 +43,9 @@ public sealed record JoinResult
     [Id(5)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Ambiguous { get; init; }
+
+    /// <summary>How many of the <see cref="Unknown"/> outcomes named another label than their prediction's. That can still get its own.</summary>
+    [Id(6)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Mismatched { get; init; }
 }

@@ -86,4 +86,12 @@ public sealed record OutcomeReport
     [Id(11)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Unobservable { get; init; }
+
+    /// <summary>
+    /// The label that the ground truth is about: the name of its column, in any letter case. The report then counts only for a version that
+    /// was trained on that label. If null, it is about whatever its prediction's version predicts.
+    /// </summary>
+    [Id(12)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? LabelName { get; init; }
 }

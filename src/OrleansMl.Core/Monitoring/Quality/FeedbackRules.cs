@@ -177,6 +177,7 @@ public static class FeedbackRules
             );
         CheckText(outcome.Query, MaxIdLength, $"{place}.query");
         CheckText(outcome.Label, MaxLabelLength, $"{place}.label");
+        CheckText(outcome.LabelName, MaxLabelLength, $"{place}.labelName");
         if (outcome.Actual is { } actual && !double.IsFinite(actual))
             throw new InvalidInputException(
                 Invariant($"{place}.actual: expected a finite number, got {actual}.")
@@ -201,6 +202,7 @@ public static class FeedbackRules
             IsCorrection = outcome.Correction,
             Key = outcome.Key,
             ReportId = outcome.Id,
+            LabelName = outcome.LabelName,
         };
     }
 

@@ -34,6 +34,12 @@ public sealed record GroundTruthOutcome(
     /// <inheritdoc cref="KeyedReport.Id"/>
     public string? ReportId { get; init; }
 
+    /// <summary>The label that the report names, or null.</summary>
+    public string? LabelName { get; init; }
+
+    /// <summary>Whether the version predicts another label.</summary>
+    public bool IsMismatched { get; init; }
+
     /// <summary>Whether the row has no outcome and must never get one.</summary>
     public bool IsUnobservable => Label is null && Actual is null;
 }

@@ -13,4 +13,7 @@ public sealed record JoinContext(
 {
     /// <summary>Whether the outcomes are to become training rows, which needs their predictions' inputs.</summary>
     public bool ExpectsInputs { get; init; }
+
+    /// <summary>Returns the label that a version predicts. A key has separate cases for each label.</summary>
+    public Func<int, string?> LabelOf { get; init; } = static _ => null;
 }

@@ -17,4 +17,7 @@ public enum JoinStatus
 
     /// <summary>It was counted, but cannot become a training row; see <see cref="JoinContext.ExpectsInputs"/>.</summary>
     WithoutInputs,
+
+    /// <summary>It names another label than its row's version predicts.</summary>
+    Mismatched,
 }

@@ -8,4 +8,8 @@ public sealed record KeyedReport(
     string? Label,
     double? Actual,
     bool IsCorrection
-);
+)
+{
+    /// <summary>Checks whether a version predicts the label that the report names; null if all do.</summary>
+    public Func<int, bool>? Fits { get; init; }
+}

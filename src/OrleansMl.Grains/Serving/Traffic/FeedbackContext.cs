@@ -35,6 +35,7 @@ internal sealed record FeedbackContext(
     {
         // Stopping continuous training must not break an application that reports by key.
         var retraining = Serving.Retraining;
+        var history = await join.FindHistoryAsync(Versions, Serving, cancellationToken);
         (outcomes, var ambiguous) = await rows.ResolveKeysAsync(
             Model,
             Enumerable.Sequence(Versions.LatestVersion, 0, -1).FirstOrDefault(Versions.HasVersion),
@@ -61,6 +62,7 @@ internal sealed record FeedbackContext(
             groundTruth,
             isRequired: outcomes.Any(outcome => outcome.Value is null),
             Versions.LatestVersion,
+            history,
             cancellationToken
         );
         if (valid.UnknownKeys > 0)

@@ -45,7 +45,7 @@ internal sealed class DefaultOutcomes(
                 [
                     .. oldest.Union(histories[oldest.Key]).OrderBy(row => row.Order),
                 ];
-                var silent = KeyCases.FindSilent(rows, (long)wait.TotalMilliseconds);
+                var silent = FindSilent(rows, (long)wait.TotalMilliseconds);
                 foreach (var row in rows.Where(due.Includes))
                     Settle(row, silent.Contains(row));
             }
@@ -62,5 +62,27 @@ internal sealed class DefaultOutcomes(
             )
                 row.State = row.State with { Stage = RowStage.Collected };
         }
+    }
+
+    // A case that was reported for another label is not silent.
+    private HashSet<PredictionRecord> FindSilent(List<PredictionRecord> rows, long wait)
+    {
+        HashSet<PredictionRecord> silent = [];
+        foreach (var own in rows.GroupBy(row => context.LabelOf(row.Request.Version)))
+        {
+            var others = rows.Except(own).Where(row => row.State.HasReport).ToList();
+            silent.UnionWith(
+                KeyCases
+                    .FindSilent([.. own], wait)
+                    .Where(row =>
+                        !others.Exists(other =>
+                            other.State.KnownAt - row.Request.At is >= 0 and var delay
+                            && delay < wait
+                        )
+                    )
+            );
+        }
+
+        return silent;
     }
 }

@@ -36,6 +36,7 @@ internal sealed class OutcomeJoin(PredictionSession session, JoinContext context
         {
             statuses[index] =
                 !rows.TryGetValue((outcome.Id, outcome.Row), out var row) ? JoinStatus.Unknown
+                : outcome.IsMismatched ? WithholdDefault(row)
                 : outcome.Key is null ? Apply(row, outcome)
                 : ApplyByKey(row, outcome, histories[keys[index].Hash]);
         }
@@ -71,6 +72,28 @@ internal sealed class OutcomeJoin(PredictionSession session, JoinContext context
         await session.Sql.RunAsync();
     }
 
+    /// <summary>
+    /// Makes a row unobservable until a report of its own label arrives. Its case was reported, so its silence does not stand for the
+    /// default outcome.
+    /// </summary>
+    private JoinStatus WithholdDefault(PredictionRecord row)
+    {
+        if (
+            row.State
+            is { Outcome: RowOutcome.Open, IsUncollected: true }
+                or { Outcome: RowOutcome.Joined, IsDefault: true }
+        )
+        {
+            Apply(
+                row,
+                new(row.Request.Id, row.Row, row.Request.Version, row.Prediction.At, null, null)
+            );
+            row.State = row.State with { IsDefault = true };
+        }
+
+        return JoinStatus.Mismatched;
+    }
+
     private JoinStatus ApplyByKey(
         PredictionRecord row,
         GroundTruthOutcome outcome,
@@ -80,7 +103,10 @@ internal sealed class OutcomeJoin(PredictionSession session, JoinContext context
         // The key was looked up without the lock. Meanwhile, an earlier attempt of this report may have labeled an earlier case.
         List<PredictionRecord> rows =
         [
-            .. history.Where(other => other.Order.CompareTo(row.Order) < 0),
+            .. history.Where(other =>
+                other.Order.CompareTo(row.Order) < 0
+                && context.LabelOf(other.Request.Version) == context.LabelOf(row.Request.Version)
+            ),
             row,
         ];
         if (!outcome.IsCorrection && rows.Count > 1 && !row.State.HasReport)

@@ -89,6 +89,7 @@ class ModelCalls(TaskCalls):
         report_id: "_outcomes.Column | None" = None,
         unobservable: "_outcomes.Column | bool" = False,
         correct: bool = False,
+        label_name: str | None = None,
     ) -> dict[str, int]:
         """Reports what happened to rows from `predict(..., ids=True)`, or from the output of `oml predict --file`.
 
@@ -102,6 +103,9 @@ class ModelCalls(TaskCalls):
         A key can have a new case after its outcome, so give each row a `report_id` if you may report it again later.
         `unobservable` marks all rows, or those where it is true, as never having an outcome; their labels are not sent.
 
+        `label_name` is the column that the ground truth is about. A version that predicts another one does not count
+        it: such an outcome is `unknown`, and also `mismatched`.
+
         Returns the number of outcomes that were `joined` with their predictions, `counted` in an experiment,
         `repeated`, `unknown` or `late`, and of the rows that were `skipped` for lack of an ID or an outcome.
         """
@@ -109,7 +113,7 @@ class ModelCalls(TaskCalls):
         fields = given(label=label, actual=actual, value=value, spans=spans, query=query, key=key, id=report_id)
         if unobservable is not False:
             fields["unobservable"] = [True] * len(predictions) if unobservable is True else unobservable
-        return _outcomes.report(self._transport, name, predictions, fields, correct)
+        return _outcomes.report(self._transport, name, predictions, fields, correct, label_name)
 
     def withdraw_items(self, name: str, items: Iterable[str | int], *, restore: bool = False) -> list[str]:
         """Hides items from all lists of a recommender, or restores them. Returns the items that are withdrawn now."""

@@ -1,0 +1,244 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Labeling;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Changes;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Retraining;
+
+/// <summary>Carries a model's collected outcomes over to a training with other columns. Each step can be repeated after a crash.</summary>
+internal sealed class ColumnChanges(
+    IGrainFactory grains,
+    Cycles cycles,
+    OutcomeDatasets datasets,
+    BlockingRowReader reader
+)
+{
+    /// <summary>Returns the user's training that the champion stems from. It is another version only after a rollback to a cycle's.</summary>
+    public async Task<RetrainedTask> FindTrainingAsync(Cycle cycle, CancellationToken stop)
+    {
+        if (cycle.Own is null)
+            return cycle.Champion;
+
+        var model = grains.GetGrain<IModelGrain>(cycle.Model);
+        foreach (
+            var number in cycle
+                .Snapshot.Versions()
+                .Where(number => number < cycle.Own.Version)
+                .Except(cycle.State.Versions.Select(each => each.Version))
+                .Reverse()
+        )
+        {
+            if (
+                await model.GetVersionAsync(number, stop)
+                    is { Promotion: not { Promoted: false, State: not null } } version
+                && RetrainedTask.CanUpdate(version)
+                && RetrainedTask.Of(version) is var task
+                && task.Label == cycle.Champion.Label
+                && !cycle.Champion.Inputs.Except(task.Inputs).Any()
+            )
+                return task;
+        }
+
+        return cycle.Champion;
+    }
+
+    /// <summary>Gives the earlier outcomes the names of a training's table, and its values of the columns that they lack.</summary>
+    /// <param name="rows">The dataset of outcomes, or null.</param>
+    public async Task<ColumnChange> ApplyAsync(
+        Cycle cycle,
+        RetrainedTask training,
+        DatasetManifest? rows,
+        DatasetManifest table,
+        CancellationToken stop
+    )
+    {
+        var served = cycle.Champion.Version;
+        cycle = cycle with { Champion = training };
+        if (rows is null)
+            return new(cycle, rows, Kept: null, KeepsLabel: true);
+
+        cycle = await FindRenamesAsync(cycle, rows, table, stop);
+        var schema = cycle.State.Schema;
+        var label = schema.Identify(training.Label);
+        var keepsLabel =
+            schema.Identify(schema.Label ?? training.Label) == label
+            && rows.Schema.Any(column => schema.Identify(column.Name) == label);
+        await ConvertHeldAsync(cycle, table, keepsLabel, stop);
+        if (keepsLabel)
+        {
+            rows = await ConvertAsync(cycle, rows, table, stop);
+            return new(cycle, rows, rows, keepsLabel);
+        }
+
+        // After a rollback, the champion's own version of the dataset still has the outcomes of its label.
+        var restored =
+            served.Id != training.Version.Id
+            && served.Lineage.Dataset is { } learned
+            && learned.Name == cycle.Dataset
+                ? await datasets.FindAsync(learned.Name, learned.Version, stop)
+                : null;
+        return new(cycle, rows, restored, keepsLabel);
+    }
+
+    /// <summary>Returns a table's values of some columns for some keys.</summary>
+    public Task<TableCells> ReadCellsAsync(
+        DatasetManifest table,
+        string? key,
+        IEnumerable<string> columns,
+        IEnumerable<string> keys,
+        CancellationToken stop
+    )
+    {
+        var scalars = table.Schema.Where(column => column.Shape.Count == 0).ToList();
+        List<DatasetColumn> read =
+        [
+            .. scalars.Where(column => column.Name == key),
+            .. scalars.Where(column => column.Name != key && columns.Contains(column.Name)),
+        ];
+        return read is [var first, _, ..] && first.Name == key
+            ? DedicatedThread.RunAsync(
+                () => new TableCells(read, Read(table, read, stop), keys),
+                stop
+            )
+            : Task.FromResult(TableCells.None);
+    }
+
+    private static List<string> NamesOf(DatasetManifest rows) =>
+        [.. rows.Schema.Select(column => column.Name)];
+
+    private static List<ShardPart> Rename(Cycle cycle, DatasetManifest rows, DatasetManifest table)
+    {
+        var renames = cycle.State.Schema.FindRenames(
+            NamesOf(rows).Except(NamesOf(table)),
+            NamesOf(table).Except(NamesOf(rows))
+        );
+        return [.. ShardPart.Of(rows).Select(part => part with { Renames = renames })];
+    }
+
+    private IEnumerable<DatasetBatch> Read(
+        DatasetManifest rows,
+        IReadOnlyList<DatasetColumn> columns,
+        CancellationToken stop
+    ) => reader.Read(rows, [.. columns.Select(column => column.Name)], stop);
+
+    // They are stored before the rows are renamed, which could not show them again.
+    private async Task<Cycle> FindRenamesAsync(
+        Cycle cycle,
+        DatasetManifest rows,
+        DatasetManifest table,
+        CancellationToken stop
+    )
+    {
+        var search = new ColumnRenames(
+            rows.Schema,
+            cycle.State.Schema,
+            table.Schema,
+            cycle.Champion,
+            cycle.Policy.Key
+        );
+        var found = search.IsPossible
+            ? await DedicatedThread.RunAsync(
+                () =>
+                    search.Find(
+                        Read(rows, search.EarlierColumns, stop),
+                        Read(table, search.TableColumns, stop)
+                    ),
+                stop
+            )
+            : [];
+        return await cycles.ChangeAsync(
+            cycle,
+            state => state with { Schema = state.Schema.Rename(found, NamesOf(table)) },
+            stop
+        );
+    }
+
+    // A correction or an acceptance must not bring a held row of another label back.
+    private async Task ConvertHeldAsync(
+        Cycle cycle,
+        DatasetManifest table,
+        bool keepsLabel,
+        CancellationToken stop
+    )
+    {
+        if (await datasets.FindAsync(cycle.HeldDataset, version: null, stop) is not { } held)
+            return;
+
+        var parts = keepsLabel ? Rename(cycle, held, table) : [];
+        if (parts is not [{ Renames.Count: 0 }, ..])
+            await datasets.RewriteAsync(
+                cycle.HeldDataset,
+                cycle.Model,
+                held,
+                parts is [var part, ..] ? [.. held.Schema.Select(part.Rename)] : held.Schema,
+                parts,
+                stop
+            );
+    }
+
+    private async Task<DatasetManifest> ConvertAsync(
+        Cycle cycle,
+        DatasetManifest rows,
+        DatasetManifest table,
+        CancellationToken stop
+    )
+    {
+        if (Rename(cycle, rows, table) is not [var first, ..] parts)
+            return rows;
+
+        List<DatasetColumn> renamed = [.. rows.Schema.Select(first.Rename)];
+        var previous = cycle.State.Schema;
+        List<string> added =
+        [
+            .. NamesOf(table)
+                .Except(renamed.Select(column => column.Name))
+                .Union(
+                    cycle.Champion.Inputs.ExceptBy(
+                        previous.Columns.Select(previous.Identify),
+                        previous.Identify
+                    )
+                )
+                .Where(name => !OutcomeColumns.IsOwn(name)),
+        ];
+        var key = renamed.FindIndex(column => column.Name == cycle.Policy.Key);
+        var cells =
+            key < 0
+                ? TableCells.None
+                : await ReadCellsAsync(
+                    table,
+                    cycle.Policy.Key,
+                    added,
+                    ReadKeys(rows.Schema[key]),
+                    stop
+                );
+        if (cells.IsEmpty && first.Renames!.Count == 0)
+            return rows;
+
+        List<DatasetColumn> schema =
+        [
+            .. renamed.UnionBy(table.Schema.Where(column => added.Contains(column.Name)), column =>
+                column.Name
+            ),
+        ];
+        if (!cells.IsEmpty)
+            parts = parts.ConvertAll(part =>
+                part with
+                {
+                    Change = batch => cells.Complete(batch, schema),
+                }
+            );
+        return (
+            await datasets.RewriteAsync(cycle.Dataset, cycle.Model, rows, schema, parts, stop)
+        )!;
+
+        IEnumerable<string> ReadKeys(DatasetColumn column) =>
+            from batch in Read(rows, [column, OutcomeColumns.Id], stop)
+            from row in Enumerable.Range(0, batch.Rows)
+            where batch.Columns[1].Texts![row] is not null
+            select RowId.TextOf(column, batch.Columns[0], row) ?? "";
+    }
+}
