@@ -52,6 +52,12 @@ internal sealed class MemberReaders
         return ReadsValue(reached) && _source.Path.SkipLast(1).All(step => Reads(step, reached));
     }
 
+    /// <summary>Checks whether a method reads the source, or a member that is computed from it.</summary>
+    public bool Contains(MethodInfo method) =>
+        _calls.From(method) is var reached
+        && ReadsValue(reached)
+        && _source.Path.SkipLast(1).All(step => Reads(step, reached));
+
     /// <summary>Checks the opposite direction: whether the source's getter reads a member.</summary>
     public bool IsSourceComputedFrom(RowMember member) =>
         member.Column != _source.Column

@@ -88,6 +88,11 @@ public sealed record ModelLineage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SeenRows? Seen { get; init; }
 
+    /// <summary>Whether the version stands for an application's rule: it was not trained, and returns the rule's prediction that each request sends.</summary>
+    [Id(270)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRule { get; init; }
+
     // For the rolling upgrade only: without these flags, a silo of the previous release would plan with its oldest defaults.
     [Id(6)]
     [JsonInclude]

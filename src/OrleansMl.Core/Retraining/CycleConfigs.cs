@@ -47,17 +47,26 @@ public static class CycleConfigs
         var root = Keep(Read(champion.Config.Source), UpdateKeys.Contains);
         if (open is not null)
             root = (MappingNode)DocumentWriter.Put(root, "open_rows", Text($"{open}"));
-        return Write(root, champion, rows, ("start_from", Text($"{start}")), ("rows", Word("new")));
+        return Write(
+            root,
+            champion,
+            rows,
+            [],
+            ("start_from", Text($"{start}")),
+            ("rows", Word("new"))
+        );
     }
 
     /// <summary>Returns the configuration that repeats the first training on other rows.</summary>
     /// <param name="first">The first training's configuration.</param>
     /// <param name="refits">Whether the held-out rows are learned too.</param>
+    /// <param name="candidates">The columns that may be inputs besides the champion's, to which all features are added; null for none.</param>
     public static string OfTraining(
         RetrainedTask champion,
         DatasetManifest rows,
         string first,
-        bool refits
+        bool refits,
+        IReadOnlyList<string>? candidates = null
     )
     {
         var model = champion.Version.Id.Name;
@@ -70,9 +79,28 @@ public static class CycleConfigs
             && (key != "start_from" || isFineTuned)
             && (key != "cross_validation" || !refits)
         );
+        List<string> further =
+        [
+            .. rows
+                .Schema.Where(column =>
+                    candidates is not null
+                    && (column.Feature is not null || candidates.Contains(column.Name))
+                )
+                .Select(column => column.Name)
+                .Except(config?.InputsExcept ?? []),
+        ];
+        if (
+            config?.Time is { } time
+            && rows.Schema.Any(column => column.Name == time)
+            && rows.Schema.Any(column =>
+                further.Contains(column.Name) && (column.Feature is not null || column.Name == time)
+            )
+        )
+            root = (MappingNode)DocumentWriter.Put(root, "time", Text(time));
+
         return refits
-            ? Write(root, champion, rows, ("refit", Word("true")))
-            : Write(root, champion, rows);
+            ? Write(root, champion, rows, further, ("refit", Word("true")))
+            : Write(root, champion, rows, further);
     }
 
     /// <summary>Returns the configuration of a constant with the champion's inputs and outputs: one tree whose rows are too few to be split.</summary>
@@ -81,6 +109,7 @@ public static class CycleConfigs
             Keep(Read(champion.Config.Source), UpdateKeys.Contains),
             champion,
             rows,
+            [],
             ("model_type", Word("trees")),
             ("trees", Read("num_iterations: 1\nmin_data_in_leaf: 1000000000")),
             ("refit", Word("true"))
@@ -108,6 +137,7 @@ public static class CycleConfigs
         MappingNode root,
         RetrainedTask champion,
         DatasetManifest rows,
+        List<string> further,
         params (string Key, DocumentNode Value)[] own
     )
     {
@@ -129,12 +159,12 @@ public static class CycleConfigs
         )
             entries.Add(("time", Text(time)));
 
-        // Training must not choose again among the columns, or it would change what callers send.
+        // Training may choose only among the columns that callers send.
         if (root.Find(Inputs) is { } chosen and not SequenceNode)
         {
             var unused = rows
                 .Schema.Select(column => column.Name)
-                .Except([.. champion.Inputs, champion.Label]);
+                .Except([.. champion.Inputs, .. further, champion.Label]);
             var except = new SequenceNode(1, 1, [.. unused.Select(Text)]);
             entries.Add((Inputs, DocumentWriter.Put(chosen, "except", except)));
         }

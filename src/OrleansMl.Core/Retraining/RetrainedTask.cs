@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training;
@@ -39,7 +40,21 @@ public sealed class RetrainedTask
             .Except(Inputs);
 
     public IEnumerable<string> Inputs =>
-        TrainedColumns.SignatureOf(Version).Inputs.Select(input => input.Column ?? input.Name);
+        TrainedColumns
+            .SignatureOf(Version)
+            .Inputs.Select(input => input.Column ?? input.Name)
+            .Where(column => !IsRule || column != RetrainingPolicy.RuleColumn);
+
+    /// <inheritdoc cref="ModelLineage.IsRule"/>
+    public bool IsRule => Version.Lineage.IsRule;
+
+    /// <summary>What the wrong decisions of a binary model cost; null if that is not set.</summary>
+    public (double FalsePositive, double FalseNegative)? Costs =>
+        IsBinary
+        && Config.Outputs[0].Threshold is { } threshold
+        && (threshold.FalsePositiveCost ?? threshold.FalseNegativeCost) is not null
+            ? (threshold.FalsePositiveCost ?? 1, threshold.FalseNegativeCost ?? 1)
+            : null;
 
     /// <summary>The inputs and the label.</summary>
     public IEnumerable<string> Columns => Inputs.Append(Label);
@@ -62,7 +77,9 @@ public sealed class RetrainedTask
         );
 
     public IReadOnlyList<string> Classes =>
-        Version.Signature.ClassLabels is [_, ..] named ? named : ["false", "true"];
+        Version.Signature.ClassLabels is [_, ..] named ? named
+        : IsRule && !IsBinary ? []
+        : ["false", "true"];
 
     /// <summary>Checks whether outcomes can update a version.</summary>
     public static bool CanUpdate(ModelVersionSnapshot version) =>
@@ -91,7 +108,9 @@ public sealed class RetrainedTask
             : row.Truth?.AsNumber()?.ToString("R", CultureInfo.InvariantCulture);
 
     private static RetrainedTask? Read(ModelVersionSnapshot version) =>
-        version.Lineage is { Config: { } yaml, Dataset: not null, Bundle: null }
+        version.Lineage
+            is { Config: { } yaml, Bundle: null }
+                and ({ Dataset: not null } or { IsRule: true })
         && TrainingConfigParser.TryParse(yaml, out var config, out _)
             ? new(version, config, new LiveTask(version))
             : null;

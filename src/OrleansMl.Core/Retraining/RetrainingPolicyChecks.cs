@@ -9,6 +9,7 @@ namespace OrleansMl.Core.Retraining;
 public static class RetrainingPolicyChecks
 {
     private const int MaxKept = 20;
+    private const int MaxListed = 1_000;
     private const int MaxNameLength = 200;
     private const int MaxWaitSeconds = 400 * 86_400;
     private const double MinInterval = 0.5;
@@ -29,6 +30,23 @@ public static class RetrainingPolicyChecks
                 yield return $"retraining: the column name '{name}' is reserved for the rows' own columns. Rename it in the requests.";
         }
 
+        foreach (
+            var (name, values) in new[]
+            {
+                ("candidateInputs", policy.CandidateInputs),
+                ("classes", policy.Classes),
+            }
+        )
+        {
+            if (
+                values?.Count > MaxListed
+                || values?.Any(value => value is not { Length: > 0 and <= MaxNameLength }) is true
+            )
+                yield return $"retraining.{name}: expected at most {MaxListed} names of 1 to {MaxNameLength} characters.";
+        }
+
+        if (policy.CandidateInputs?.FirstOrDefault(OutcomeColumns.IsOwn) is { } reserved)
+            yield return $"retraining.candidateInputs: the column name '{reserved}' is reserved for the rows' own columns. Rename it in the requests.";
         if (policy.WaitSeconds is < 1 or > MaxWaitSeconds)
             yield return $"retraining.waitSeconds: expected 1 to {MaxWaitSeconds} (400 days), got {policy.WaitSeconds}.";
         if (policy is { DefaultOutcome: not null, WaitSeconds: null })
@@ -45,7 +63,7 @@ public static class RetrainingPolicyChecks
     public static IEnumerable<string> Problems(RetrainingPolicy policy, RetrainedTask task)
     {
         var model = task.Version.Id.Name;
-        if (KeptColumns.Of(policy).Contains(task.Label))
+        if (KeptColumns.WithCandidates(policy).Contains(task.Label))
             yield return $"'{task.Label}' is the label of '{model}', so requests cannot send it as a key or a kept column.";
         if (policy.Interval is not null && task.IsClassifier)
             yield return $"interval: expected a regression, but '{model}' is a classifier.";
@@ -54,7 +72,10 @@ public static class RetrainingPolicyChecks
         if (policy.DefaultOutcome is not { } outcome)
             yield break;
 
-        if (task.IsClassifier && ClassSpelling.Find(task.Classes, outcome) is null)
+        if (
+            task is { IsClassifier: true, Classes.Count: > 0 }
+            && ClassSpelling.Find([.. task.Classes.Union(policy.Classes ?? [])], outcome) is null
+        )
             yield return $"defaultOutcome: expected a class of '{model}' ({string.Join(", ", task.Classes.Take(MaxKept))}), got '{outcome}'.";
         if (!task.IsClassifier && new GroundTruth(outcome, null).AsNumber() is null)
             yield return $"defaultOutcome: expected a number, because '{model}' is a regression, got '{outcome}'.";
@@ -74,6 +95,8 @@ public static class RetrainingPolicyChecks
             ("interval", policy.Interval is not null),
             ("calibrate", policy.Calibrate),
             ("hasRule", policy.HasRule),
+            ("candidateInputs", policy.CandidateInputs is not null),
+            ("classes", policy.Classes is not null),
         ];
         return settings
             .Where(setting => setting.IsSet)

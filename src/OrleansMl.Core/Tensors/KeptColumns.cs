@@ -16,9 +16,32 @@ public static class KeptColumns
     // An entry lives as long as the version's signature is cached.
     private static readonly ConditionalWeakTable<ModelSignature, ModelSignature> Extended = [];
     private static readonly ConditionalWeakTable<RetrainingPolicy, string[]> OfPolicies = [];
+    private static readonly ConditionalWeakTable<RetrainingPolicy, string[]> Accepted = [];
 
     public static IReadOnlyList<string> Of(RetrainingPolicy? policy) =>
         policy is null ? [] : OfPolicies.GetValue(policy, List);
+
+    /// <summary>Returns those of <see cref="Of"/> and the candidate inputs, which are stored in the same way while a version does not take them.</summary>
+    public static IReadOnlyList<string> WithCandidates(RetrainingPolicy? policy) =>
+        policy?.CandidateInputs is null
+            ? Of(policy)
+            : Accepted.GetValue(policy, static own => [.. Of(own).Union(own.CandidateInputs!)]);
+
+    /// <summary>Returns the columns that callers of a version send in addition to its inputs, keys and time.</summary>
+    public static IReadOnlyList<string> Describe(
+        ModelSignature callers,
+        RetrainingPolicy? policy
+    ) =>
+        [
+            .. Of(policy)
+                .Union(
+                    (policy?.CandidateInputs ?? []).Except(
+                        callers
+                            .Inputs.Select(input => input.Column ?? input.Name)
+                            .Append(callers.FeatureTime ?? "")
+                    )
+                ),
+        ];
 
     public static bool IsKey(string value) => FindKeyProblem(value) is null;
 
@@ -29,7 +52,7 @@ public static class KeptColumns
     /// <summary>Returns what callers may send, with a further input for each kept column that no other one takes.</summary>
     public static ModelSignature AddTo(ModelSignature callers, RetrainingPolicy? policy)
     {
-        var columns = Of(policy);
+        var columns = WithCandidates(policy);
         if (columns.Count == 0)
             return callers;
         if (
@@ -69,7 +92,7 @@ public static class KeptColumns
         RetrainingPolicy policy
     )
     {
-        var named = Of(policy);
+        var named = WithCandidates(policy);
         var hasViews = model.Inputs.Any(input => input.Feature is not null);
         List<InferenceTensor> rest = [];
         List<KeptColumn> kept = [];

@@ -55,7 +55,13 @@ internal sealed class CycleTrainings(
         CancellationToken stop
     )
     {
-        var refit = CycleConfigs.OfTraining(cycle.Champion, rows, cycle.State.Config, refits: true);
+        var refit = CycleConfigs.OfTraining(
+            cycle.Champion,
+            rows,
+            cycle.State.Config,
+            refits: true,
+            cycle.Policy.CandidateInputs
+        );
         try
         {
             await submission.RequirePlannableAsync(refit, _ => { }, stop);
@@ -64,7 +70,13 @@ internal sealed class CycleTrainings(
         catch (InvalidInputException)
         {
             // Fine-tuned and distributed trainings cannot learn their held-out rows.
-            return CycleConfigs.OfTraining(cycle.Champion, rows, cycle.State.Config, refits: false);
+            return CycleConfigs.OfTraining(
+                cycle.Champion,
+                rows,
+                cycle.State.Config,
+                refits: false,
+                cycle.Policy.CandidateInputs
+            );
         }
     }
 

@@ -27,7 +27,9 @@ internal sealed class FirstCalibration(
     )
     {
         var version = cycle.Champion.Version;
-        var own = version.Lineage.Dataset!.Value;
+        if (version.Lineage is not { Dataset: { } own, IsRule: false })
+            return [];
+
         var trained = await datasets.FindAsync(own.Name, own.Version, cancellationToken);
         var judged = trained is null
             ? null

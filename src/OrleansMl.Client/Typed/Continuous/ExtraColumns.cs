@@ -3,6 +3,7 @@ using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Serving.Typed;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
 
 namespace OrleansMl.Client.Typed.Continuous;
 
@@ -22,7 +23,8 @@ internal sealed class ExtraColumns<TRow>
         {
             // What is computed from the label is not known yet.
             if (
-                RowType.Find(RowType.FlatMembersOf(typeof(TRow)), column)
+                column != RetrainingPolicy.RuleColumn
+                && RowType.Find(RowType.FlatMembersOf(typeof(TRow)), column)
                     is { Kind: not null } member
                 && (
                     label is null

@@ -80,6 +80,19 @@ public sealed record RetrainingPolicy
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasRule { get; init; }
 
+    /// <summary>
+    /// The columns that may become inputs, at most 1,000. They are stored even while the champion does not use them, as when they were constant
+    /// in its few rows. If there are any, the model is trained from scratch whenever its rows have doubled, and chooses among them again.
+    /// </summary>
+    [Id(11)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? CandidateInputs { get; init; }
+
+    /// <summary>The classes that outcomes can have, at most 1,000. Rows with one that the champion does not know yet are not held back.</summary>
+    [Id(12)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Classes { get; init; }
+
     // Release 0.8.0 cannot read a null in this field, so the third state has its own.
     [Id(4)]
     internal bool IsAlwaysDurable { get; init; }

@@ -68,6 +68,17 @@ public sealed record RetrainingStatus
     [Id(31)]
     public double? LeadOverFirstVersion { get; init; }
 
+    /// <summary>Like <see cref="LeadOverConstant"/>, for the application's rule; by cost, if the model has costs. Null while the rule serves.</summary>
+    [Id(32)]
+    public double? LeadOverRule { get; init; }
+
+    /// <summary>The recent outcomes of a classifier, by the class that the rule predicted and then by the true one; null without a rule.</summary>
+    [Id(33)]
+    public IReadOnlyDictionary<
+        string,
+        IReadOnlyDictionary<string, double>
+    >? RuleOutcomes { get; init; }
+
     /// <summary>The intervals or calibrated probabilities that the policy asks for; null until the first cycle has computed them.</summary>
     [Id(12)]
     public Calibration? Calibration { get; init; }

@@ -119,7 +119,8 @@ public sealed class CandidateRules(UpdateRules update, ModelVersionId candidate)
     }
 
     private bool Beats(SliceScore all, ReplacementKind rival) =>
-        all.DecidingMetric is { } metric
+        rival is not ReplacementKind.Rule
+        && all.DecidingMetric is { } metric
         && (rival is ReplacementKind.Constant ? all.Baseline : all.Against).TryGetValue(
             metric,
             out var other

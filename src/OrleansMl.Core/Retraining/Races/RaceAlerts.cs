@@ -39,7 +39,7 @@ public static class RaceAlerts
                 IsEffectMeasured = true,
                 Until = now,
                 Message = Invariant(
-                    $"Version {champion.Version} is worse than doing nothing: {defeat.Finding}.{remedy}"
+                    $"Version {champion.Version} is worse than {(defeat.Winner is ReplacementKind.Rule ? "the rule" : "doing nothing")}: {defeat.Finding}.{remedy}"
                 ),
             };
             return state with { Alert = alert };

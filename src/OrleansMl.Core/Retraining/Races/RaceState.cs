@@ -18,6 +18,8 @@ public sealed record RaceState
 
     public RaceTally AgainstFirst { get; init; } = new();
 
+    public RuleRace Rule { get; init; } = new();
+
     /// <summary>The last replacement, which may or may not have been promoted.</summary>
     public Replacement? Replacement { get; init; }
 

@@ -17,6 +17,8 @@ public sealed record Replacement(
         {
             ReplacementKind.Training => "a training from scratch",
             ReplacementKind.FirstVersion => "a copy of the first version",
+            ReplacementKind.Rule => "the application's rule",
+            ReplacementKind.Takeover => "a model that beats the rule",
             _ => "a constant",
         };
 }

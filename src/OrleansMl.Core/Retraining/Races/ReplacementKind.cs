@@ -17,4 +17,10 @@ public enum ReplacementKind
 
     /// <summary>A version that ignores its inputs.</summary>
     Constant,
+
+    /// <summary>The application's rule.</summary>
+    Rule,
+
+    /// <summary>A model that has beaten the serving rule.</summary>
+    Takeover,
 }

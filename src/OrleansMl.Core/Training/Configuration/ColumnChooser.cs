@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training.Architectures;
@@ -75,7 +76,9 @@ public static class ColumnChooser
         List<ColumnChoice> choices =
         [
             .. dataset
-                .Schema.Where(column => !without.Contains(column.Name))
+                .Schema.Where(column =>
+                    !without.Contains(column.Name) && column.Name != RetrainingPolicy.RuleColumn
+                )
                 .Select(column =>
                     labelParts.Contains(column.Name)
                         ? new ColumnChoice(column.Name, null, "is part of the label")

@@ -82,6 +82,10 @@ public sealed class ModelPredictor(
                     && !signatures.NeedsPreparation(route.Version)
                     && route.Snapshot.Serving.Policy.Retraining
                         is not ({ Key: not null } or { Keep.Count: > 0 } or { HasRule: true })
+                    && !(
+                        route.Snapshot.Serving.Policy.Retraining?.CandidateInputs is not null
+                        && signatures.HasMoreThanInputs(route.Version, request)
+                    )
                     && route.Snapshot.Serving.Policy.Withdrawn is null
                 )
                     ? PredictCoreAsync(route, request, cancellationToken)
@@ -243,7 +247,18 @@ public sealed class ModelPredictor(
         if (route.Snapshot.Serving.Policy.Retraining is { } retraining)
         {
             var accepted = await signatures.OfCallersAsync(route.Version, cancellationToken);
+            var sent = request;
             (request, var kept) = KeptColumns.Take(request, signature, accepted, retraining);
+            if (retraining is { HasRule: true, IsStopped: false } && features is not null)
+                kept = await UnusedFeatures.AddAsync(
+                    kept,
+                    route,
+                    signature,
+                    sent,
+                    signatures,
+                    features.Value,
+                    cancellationToken
+                );
             route = route with { Call = route.Call with { Kept = kept } };
         }
 

@@ -66,7 +66,7 @@ public sealed class ModelSignatures(
     )
     {
         var signature = await OfCallsAsync(version, cancellationToken);
-        return KeptColumns.Of(policy.Retraining) is [_, ..] kept
+        return KeptColumns.Describe(signature, policy.Retraining) is [_, ..] kept
             ? signature with
             {
                 KeptColumns = kept,
@@ -126,7 +126,7 @@ public sealed class ModelSignatures(
         CancellationToken cancellationToken
     )
     {
-        if (conventions is null || policy is null or { Key: null, Keep: [] })
+        if (conventions is null || policy is null or { Key: null, Keep: [], CandidateInputs: null })
             return await FindProtectionAsync(version, cancellationToken);
 
         // A version whose inputs are all numbers has not needed its training data yet.
@@ -165,6 +165,10 @@ public sealed class ModelSignatures(
     /// <summary>Checks whether a version is known to need no feature lookup.</summary>
     internal bool HasNoFeatures(ModelVersionId version) =>
         _signatures.ContainsKey(version) && !_featured.ContainsKey(version);
+
+    /// <summary>Checks whether a request may have tensors that are no inputs of a version.</summary>
+    internal bool HasMoreThanInputs(ModelVersionId version, InferenceRequest request) =>
+        request.Inputs?.Count != _signatures.GetValueOrDefault(version)?.Inputs.Count;
 
     /// <summary>Whether a version whose signature was fetched takes image files, personal data or a series' history.</summary>
     internal bool NeedsPreparation(ModelVersionId version) => _prepared.ContainsKey(version);
