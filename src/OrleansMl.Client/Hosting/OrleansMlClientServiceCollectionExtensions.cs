@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Client.Typed;
+using OrleansMl.Client.Typed.Lifecycle;
 
 namespace OrleansMl.Client.Hosting;
 
@@ -64,11 +65,16 @@ public static class OrleansMlClientServiceCollectionExtensions
             provider.GetRequiredService<OrleansMlClient>()
         );
         services.TryAddSingleton(provider =>
-            OrleansMlContext.OverHttp(
+        {
+            var ml = OrleansMlContext.OverHttp(
                 provider.GetRequiredService<IOrleansMlClient>(),
                 provider.GetService<ILoggerFactory>()
-            )
-        );
+            );
+
+            // Over HTTP, a program can train and backtest without starting its host.
+            ml.Labels = RegisteredLabel.Of(provider);
+            return ml;
+        });
         AddPart(client => client.Datasets);
         AddPart(client => client.Features);
         AddPart(client => client.Labelings);

@@ -42,7 +42,16 @@ public static class BacktestExtensions
     {
         ArgumentNullException.ThrowIfNull(ml);
         ArgumentNullException.ThrowIfNull(rows);
-        var definition = new ModelDefinition<TRow, TLabel>(model, label, options ?? new());
+        options ??= new();
+        var training = options.Training with { OtherLabels = ml.Labels };
+        var definition = new ModelDefinition<TRow, TLabel>(
+            model,
+            label,
+            options with
+            {
+                Training = training,
+            }
+        );
         ml.Cluster.RequireStarted();
         return await new ModelBacktest<TRow, TLabel>(ml.Cluster, definition, replay ?? new())
             .RunAsync(rows as IAsyncEnumerable<TRow> ?? rows.ToAsyncEnumerable(), cancellationToken)

@@ -28,6 +28,9 @@ public sealed record ModelOptions<TRow, TLabel>
     /// </summary>
     public int LabelVersion { get; init; } = 1;
 
+    /// <summary>The property, such as a customer's ID, whose rows stay with one version in a split or a canary release. Default: <see cref="Key"/>.</summary>
+    public Expression<Func<TRow, object?>>? RoutingKey { get; init; }
+
     /// <summary>Properties that are stored with each row even if they are no inputs, at most 20. Name a person's key, so that an erasure finds the rows.</summary>
     public IReadOnlyList<Expression<Func<TRow, object?>>> Keep { get; init; } = [];
 

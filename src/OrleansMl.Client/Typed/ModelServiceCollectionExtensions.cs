@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using OrleansMl.Client.Typed.Continuous;
+using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Client.Typed.Recommendations;
 using OrleansMl.Contracts;
 
@@ -40,12 +41,22 @@ public static class ModelServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(rows);
-        var definition = new ModelDefinition<TRow, TLabel>(model, label, options ?? new());
-        return services.AddWithSetup<IPredictor<TRow, TLabel>>(model, provider =>
-        {
-            var registered = new RegisteredModel<TRow, TLabel>(provider, definition, rows);
-            return (registered, registered.Setup);
-        });
+        options ??= new();
+
+        // Wrong options fail now. The inputs are final only once all models of the class are registered.
+        var checkedLabel = new ModelDefinition<TRow, TLabel>(model, label, options).Label;
+        return services
+            .AddWithSetup<IPredictor<TRow, TLabel>>(model, provider =>
+            {
+                var training = options.Training with { OtherLabels = RegisteredLabel.Of(provider) };
+                var registered = new RegisteredModel<TRow, TLabel>(
+                    provider,
+                    new(model, label, options with { Training = training }),
+                    rows
+                );
+                return (registered, registered.Setup);
+            })
+            .AddSingleton(new RegisteredLabel(model, typeof(TRow), checkedLabel.Name));
     }
 
     /// <summary>
@@ -133,8 +144,10 @@ public static class ModelServiceCollectionExtensions
         });
         services.TryAddSingleton(provider => provider.GetRequiredKeyedService<TService>(model));
         return services.AddSingleton<IHostedService>(provider =>
-            provider.GetRequiredKeyedService<ModelStartup>(model)
-        );
+        {
+            RegisteredLabel.ShareWithContext(provider);
+            return provider.GetRequiredKeyedService<ModelStartup>(model);
+        });
     }
 
     private static bool Is<TService>(ServiceDescriptor service, string model) =>

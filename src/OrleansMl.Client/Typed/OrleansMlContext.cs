@@ -8,6 +8,7 @@ using Orleans;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Routing;
 using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
@@ -30,8 +31,6 @@ namespace OrleansMl.Client.Typed;
 [RequiresUnreferencedCode("Reads row types by reflection.")]
 public sealed partial class OrleansMlContext
 {
-    private const int MaxPolicyAttempts = 3;
-
     private readonly ConcurrentDictionary<string, Task> _trainings = new();
     private readonly IClusterCalls _cluster;
     private readonly ILogger _logger;
@@ -45,6 +44,9 @@ public sealed partial class OrleansMlContext
     internal IClusterCalls Cluster => _cluster;
 
     internal ILogger Logger => _logger;
+
+    /// <summary>The labels of the models that the host has registered.</summary>
+    internal IReadOnlyList<RegisteredLabel> Labels { get; set; } = [];
 
     /// <summary>Creates a context that calls grains, for an Orleans client. In a silo, inject the context instead, which predicts faster.</summary>
     public static OrleansMlContext OverGrains(IGrainFactory grains, ILoggerFactory? loggers = null)
@@ -99,7 +101,7 @@ public sealed partial class OrleansMlContext
     )
     {
         ArgumentNullException.ThrowIfNull(rows);
-        options ??= new();
+        options = (options ?? new()) with { OtherLabels = options?.OtherLabels ?? Labels };
         var member = RowType.Select(label).At(options.LabelVersion);
         RequireName(model, nameof(model));
         _cluster.RequireStarted();
@@ -110,7 +112,8 @@ public sealed partial class OrleansMlContext
             model,
             member,
             options: null,
-            windows: windows
+            windows: windows,
+            routingKey: columns.Roles.Key
         );
         var result = await TrainClassAsync(
             rows,
@@ -127,14 +130,24 @@ public sealed partial class OrleansMlContext
     /// <summary>Returns a predictor for an existing model, without contacting the cluster.</summary>
     /// <param name="model">The model's name.</param>
     /// <param name="label">The predicted property. If you pass it, a model that predicts another one or needs it as an input is rejected.</param>
-    /// <param name="options">The version or alias, the routing key and the timeout.</param>
+    /// <param name="options">The version or alias, a fixed routing key and the timeout.</param>
+    /// <param name="routingKey">The property, such as a customer's ID, whose rows stay with one version in a split or a canary release.</param>
     /// <exception cref="InvalidInputException">The name or the label is invalid.</exception>
     public IPredictor<TRow, TLabel> Predictor<TRow, TLabel>(
         string model,
         Expression<Func<TRow, TLabel>>? label = null,
-        InferenceCallOptions? options = null
-    ) =>
-        CreatePredictor<TRow, TLabel>(model, label is null ? null : RowType.Select(label), options);
+        InferenceCallOptions? options = null,
+        Expression<Func<TRow, object?>>? routingKey = null
+    )
+    {
+        var member = label is null ? null : RowType.Select(label);
+        return CreatePredictor<TRow, TLabel>(
+            model,
+            member,
+            options,
+            routingKey: RowRouting<TRow>.Select(routingKey, member)
+        );
+    }
 
     /// <summary>Returns a topic whose events are objects of your class, without contacting the cluster.</summary>
     public ITopic<TRow> Topic<TRow>(string topic) =>
@@ -158,22 +171,7 @@ public sealed partial class OrleansMlContext
     public async Task TrackOutcomesAsync(
         string model,
         CancellationToken cancellationToken = default
-    )
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                await AddTrackingAsync(model, cancellationToken);
-                return;
-            }
-            catch (OrleansMlException error)
-                when (error.Code == OrleansMlErrorCodes.Conflict && attempt < MaxPolicyAttempts)
-            {
-                // Another silo changed the policy first.
-            }
-        }
-    }
+    ) => await _cluster.TrackOutcomesAsync(RequireName(model, nameof(model)), cancellationToken);
 
     /// <summary>
     /// Starts a run that keeps training a linear model or a network on a topic's events, and creates the topic if necessary. Every silo can
@@ -286,7 +284,8 @@ public sealed partial class OrleansMlContext
         RowMember? label,
         InferenceCallOptions? options,
         Action<ModelDescription>? checkTask = null,
-        WindowEvents? windows = null
+        WindowEvents? windows = null,
+        RowMember? routingKey = null
     ) =>
         new(
             _cluster,
@@ -358,50 +357,10 @@ public sealed partial class OrleansMlContext
 
         async Task TrackAsync()
         {
-            if (trackOutcomes && !await TryTrackOutcomesAsync(model, cancellationToken))
+            if (trackOutcomes && !await _cluster.TryTrackOutcomesAsync(model, cancellationToken))
                 tracking.Add(
                     "Outcomes cannot be reported yet, because TrackOutcomesAsync needs the role operator."
                 );
-        }
-    }
-
-    private async Task AddTrackingAsync(string model, CancellationToken cancellationToken)
-    {
-        var current = await _cluster.GetPolicyAsync(
-            RequireName(model, nameof(model)),
-            cancellationToken
-        );
-        var policy = current.Policy;
-        if (policy is { Traffic: not null, Watch.Quality: not null })
-            return;
-
-        var watch = (policy.Watch ?? new()) with { Quality = policy.Watch?.Quality ?? new() };
-        await _cluster.SetPolicyAsync(
-            model,
-            policy with
-            {
-                Traffic = policy.Traffic ?? new(),
-                Watch = watch,
-            },
-            current.Revision,
-            cancellationToken
-        );
-    }
-
-    // A trainer's key may not change serving policies, which must not cost it the model.
-    private async Task<bool> TryTrackOutcomesAsync(
-        string model,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            await TrackOutcomesAsync(model, cancellationToken);
-            return true;
-        }
-        catch (OrleansMlException error) when (error.Status is System.Net.HttpStatusCode.Forbidden)
-        {
-            return false;
         }
     }
 

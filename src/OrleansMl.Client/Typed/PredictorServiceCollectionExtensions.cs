@@ -3,7 +3,9 @@ using System.Linq.Expressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using OrleansMl.Client.Rows;
 using OrleansMl.Client.Serving;
+using OrleansMl.Client.Typed.Lifecycle;
 
 namespace OrleansMl.Client.Typed;
 
@@ -20,25 +22,37 @@ public static class PredictorServiceCollectionExtensions
     /// <param name="services">The application's services.</param>
     /// <param name="model">The model's name.</param>
     /// <param name="label">The predicted property.</param>
-    /// <param name="options">The version or alias, the routing key and the timeout.</param>
+    /// <param name="options">The version or alias, a fixed routing key and the timeout.</param>
+    /// <param name="routingKey">The property, such as a customer's ID, whose rows stay with one version in a split or a canary release.</param>
     public static IServiceCollection AddPredictor<TRow, TLabel>(
         this IServiceCollection services,
         string model,
         Expression<Func<TRow, TLabel>>? label = null,
-        InferenceCallOptions? options = null
+        InferenceCallOptions? options = null,
+        Expression<Func<TRow, object?>>? routingKey = null
     )
     {
+        if (label is not null)
+            services.AddSingleton(
+                new RegisteredLabel(model, typeof(TRow), RowType.Select(label).Name)
+            );
         services.TryAddKeyedSingleton(model, (provider, _) =>
-            provider.GetRequiredService<OrleansMlContext>().Predictor(model, label, options)
+            provider
+                .GetRequiredService<OrleansMlContext>()
+                .Predictor(model, label, options, routingKey)
         );
         services.TryAddSingleton(provider =>
             provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model)
         );
-        return services.AddSingleton<IHostedService>(provider => new PredictorCheck(
-            model,
-            provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model).CheckAsync,
-            provider.GetService<Microsoft.Extensions.Logging.ILogger<PredictorCheck>>()
-        ));
+        return services.AddSingleton<IHostedService>(provider =>
+        {
+            RegisteredLabel.ShareWithContext(provider);
+            return new PredictorCheck(
+                model,
+                provider.GetRequiredKeyedService<IPredictor<TRow, TLabel>>(model).CheckAsync,
+                provider.GetService<Microsoft.Extensions.Logging.ILogger<PredictorCheck>>()
+            );
+        });
     }
 
     /// <summary>Registers an <see cref="ITopic{TRow}"/> with the topic's name as its key. The first one of its type also needs no key.</summary>

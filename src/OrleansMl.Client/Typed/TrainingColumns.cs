@@ -12,6 +12,7 @@ internal sealed class TrainingColumns<TRow>
 {
     private readonly List<RowMember> _columns = [];
     private readonly List<RowMember> _key;
+    private readonly UnknownLabels<TRow> _unknown;
 
     /// <param name="label">The predicted member; null for a task without labels.</param>
     /// <param name="only">The members that a task reads besides the label; null for all that can be inputs.</param>
@@ -33,7 +34,15 @@ internal sealed class TrainingColumns<TRow>
             );
 
         Roles = ColumnRoles.Of(label, options);
-        Windows = WindowPlan.Of(label, options, Roles);
+        _unknown = new(label, options);
+        Windows = WindowPlan.Of(
+            label,
+            options with
+            {
+                Windows = _unknown.Filter(options.Windows, Notes),
+            },
+            Roles
+        );
         HashSet<string> needed =
         [
             .. joined ?? new HashSet<string>(),
@@ -294,7 +303,7 @@ internal sealed class TrainingColumns<TRow>
                     && member.Column != Options.Splits?.Group
                     && member.Column != Options.Splits?.Key => "it is the key",
             { ExcludedBy: { } attribute } when !IsConfigured(member) => $"it has {attribute}",
-            _ => null,
+            _ => IsConfigured(member) ? null : _unknown.FindReason(member),
         };
 
     /// <summary>Checks whether the options name a member's column. Their author has then decided how it is used.</summary>

@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Client.Typed;
@@ -21,6 +22,12 @@ public sealed record TrainingOptions<TRow>
 
     /// <summary>Properties that are no inputs, such as those that are known only after the outcome. They are uploaded only if another option needs them.</summary>
     public IReadOnlyList<Expression<Func<TRow, object?>>> Ignore { get; init; } = [];
+
+    /// <summary>
+    /// Labels of the host's other models that are known at prediction time, and so are inputs. By default, the label of any other
+    /// <c>AddModel</c> or <c>AddPredictor</c> of the class is left out, with the properties and windows that are computed from it.
+    /// </summary>
+    public IReadOnlyList<Expression<Func<TRow, object?>>> KnownLabels { get; init; } = [];
 
     /// <summary>Whether a label with a number type names a class instead of a quantity.</summary>
     public bool Classify { get; init; }
@@ -49,7 +56,7 @@ public sealed record TrainingOptions<TRow>
     /// <summary>The property that says how much a row counts in training, a number of at least 0. It is no input. Only for trees and linear models.</summary>
     public Expression<Func<TRow, object?>>? Weight { get; init; }
 
-    /// <summary>The property that identifies a row, such as an order number. It is no input, and decides the row's split.</summary>
+    /// <summary>The property that identifies a row, such as an order number. It is no input, and decides the row's split. With <c>AddModel</c>, set the <c>Key</c> of its own options instead.</summary>
     public Expression<Func<TRow, object?>>? Key { get; init; }
 
     /// <summary>
@@ -87,6 +94,9 @@ public sealed record TrainingOptions<TRow>
 
     /// <summary>The version of the label's meaning.</summary>
     internal int LabelVersion { get; init; } = 1;
+
+    /// <summary>The labels of the host's models; null for those that the context knows.</summary>
+    internal IReadOnlyList<RegisteredLabel>? OtherLabels { get; init; }
 
     internal bool HasKind => _kind is not null;
 }

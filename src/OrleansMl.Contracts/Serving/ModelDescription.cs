@@ -32,4 +32,8 @@ public sealed record ModelDescription
     [Id(210)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowClasses? RowClasses { get; init; }
+
+    /// <summary>The arms among which routing keys choose, for a <see cref="Traffic.KeyedSplit"/>; null if a key has no effect on the version.</summary>
+    [Id(211)]
+    internal IReadOnlyList<Traffic.TrafficShare>? Split { get; init; }
 }

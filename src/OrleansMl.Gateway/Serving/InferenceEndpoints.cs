@@ -136,7 +136,7 @@ internal static class InferenceEndpoints
         HttpContext context
     )
     {
-        var (id, signature, classes) = await service.DescribeAsync(model, version, context);
+        var (id, signature, route) = await service.DescribeAsync(model, version, context);
         var isDetailed = context.Request.Headers["Prefer"] == "signature";
         return new ModelMetadata
         {
@@ -146,7 +146,8 @@ internal static class InferenceEndpoints
             Inputs = [.. signature.Inputs.Select(Describe)],
             Outputs = [.. signature.Outputs.Select(Describe)],
             Signature = isDetailed ? signature : null,
-            RowClasses = isDetailed ? classes : null,
+            RowClasses = isDetailed ? route.Snapshot.Model.RowClasses : null,
+            Split = isDetailed ? route.Split : null,
         };
     }
 

@@ -294,7 +294,7 @@ internal sealed class InferenceService(
     public async Task<(
         ModelVersionId Id,
         ModelSignature Signature,
-        RowClasses? Classes
+        InferenceRoute Route
     )> DescribeAsync(string model, string reference, HttpContext context)
     {
         var route = await RouteAsync(model, reference, context);
@@ -305,7 +305,7 @@ internal sealed class InferenceService(
                 route.Snapshot.Serving.Policy,
                 context.RequestAborted
             ),
-            route.Snapshot.Model.RowClasses
+            route
         );
     }
 

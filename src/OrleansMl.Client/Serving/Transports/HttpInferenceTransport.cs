@@ -297,6 +297,9 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
                 RowClasses = root.TryGetProperty("row_classes", out var classes)
                     ? classes.Deserialize<RowClasses>(ResponseJson.Options)
                     : null,
+                Split = root.TryGetProperty("split", out var split)
+                    ? split.Deserialize<TrafficShare[]>(ResponseJson.Options)
+                    : null,
                 Signature = root.TryGetProperty("signature", out var signature)
                     ? signature.Deserialize<ModelSignature>(ResponseJson.Options)
                     : null,

@@ -2,6 +2,7 @@ using System.Linq.Expressions;
 using System.Text.Json;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Retraining;
@@ -52,6 +53,7 @@ internal sealed class ModelDefinition<TRow, TLabel>
         );
 
         Check(options);
+        RoutingKey = RowRouting<TRow>.Select(options.RoutingKey, Label) ?? Columns.Roles.Key;
         Policy = new()
         {
             Key = Columns.Roles.Key?.Column,
@@ -91,6 +93,8 @@ internal sealed class ModelDefinition<TRow, TLabel>
     public TrainingColumns<TRow> Columns { get; }
 
     public RetrainingPolicy Policy { get; }
+
+    public RowMember? RoutingKey { get; }
 
     public string RowClass { get; }
 

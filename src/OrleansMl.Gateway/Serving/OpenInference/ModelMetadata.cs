@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
@@ -29,4 +30,8 @@ internal sealed record ModelMetadata
     [JsonPropertyName("row_classes")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowClasses? RowClasses { get; init; }
+
+    /// <summary>The arms of the split or canary among which routing keys choose. Present only with the signature.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TrafficShare>? Split { get; init; }
 }

@@ -51,6 +51,7 @@ public sealed class InClusterPredictions(ModelPredictor models, ModelSignatures 
             Outputs = signature.Outputs,
             Signature = signature,
             RowClasses = route.Snapshot.Model.RowClasses,
+            Split = route.Split,
         };
     }
 

@@ -32,6 +32,10 @@ public readonly record struct InferenceRoute(
     internal bool IsInExperiment =>
         !Prediction.IsNone && !Call.IsBatch && Correction is null && !IsForEarlierClass;
 
+    /// <summary>The arms among which the routing keys of such calls choose; null if a key has no effect on the version.</summary>
+    public IReadOnlyList<TrafficShare>? Split =>
+        IsInExperiment ? Snapshot.Traffic?.KeyedArms : null;
+
     /// <summary>Checks whether a request has a sequence ID and the model has a sequence policy.</summary>
     public bool IsSequence(InferenceRequest request)
     {

@@ -45,6 +45,10 @@ public sealed class TrafficPlan
     /// <summary>The candidate versions. If empty, the reference decides.</summary>
     public IReadOnlyList<int> Versions => _chooser?.Versions ?? [];
 
+    /// <summary>The arms among which routing keys choose; null if a key has no effect on the version.</summary>
+    public IReadOnlyList<TrafficShare>? KeyedArms =>
+        _chooser is WeightedSplit { Versions.Count: > 1 } split ? split.Arms : null;
+
     /// <summary>Creates the plan, or returns null if there is no traffic policy.</summary>
     public static TrafficPlan? Create(ModelSnapshot model, TrafficRouting? routing) =>
         routing is null ? null : new TrafficPlan(model, routing);

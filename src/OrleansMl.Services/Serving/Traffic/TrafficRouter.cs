@@ -23,6 +23,7 @@ public sealed class TrafficRouter(
 
     /// <summary>Chooses a request's version, and assigns a prediction ID if a traffic policy applies.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
+    /// <exception cref="ConflictException">The rows have different keys, which would choose different versions.</exception>
     public InferenceRoute Route(InferenceCall call, RouteSnapshot snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
@@ -42,6 +43,10 @@ public sealed class TrafficRouter(
             };
         if (snapshot.Traffic is not { } plan || !plan.Governs(call.Reference))
             return new(call, ModelRoutes.Resolve(model, call.Reference), snapshot);
+        if (call.Key is KeyedSplit.MixedKeys && plan.KeyedArms is not null)
+            throw new ConflictException(
+                $"The traffic of model '{model.Name}' is split, so rows with different routing keys need separate requests."
+            );
         var version = plan.Choose(call.Key, random) is { } chosen
             ? new ModelVersionId(model.Name, chosen)
             : ModelRoutes.Resolve(model, call.Reference);
