@@ -9,6 +9,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Updates.Values;
 using static System.FormattableString;
@@ -146,6 +147,31 @@ internal sealed class LabelReader<TLabel>
             };
         }
         return predictions;
+    }
+
+    /// <summary>Converts a stored prediction, which may be another version's.</summary>
+    public Prediction<TLabel> Read(ServedValue served)
+    {
+        if (served.Label is not { } name)
+            return new()
+            {
+                Value = ToLabel(served.Number ?? double.NaN, 0, new()),
+                Score = served.Number,
+                Lower = served.Lower,
+                Upper = served.Upper,
+            };
+
+        var classes = served
+            .Probabilities?.OrderBy(each => Array.IndexOf(_names, each.Key))
+            .ToList()
+            ?? [];
+        return new()
+        {
+            Value = ParseClass(name),
+            Probability = served.Probabilities?.GetValueOrDefault(name),
+            Classes = classes.Select(each => ParseClass(each.Key)).ToArray(),
+            Probabilities = classes.Select(each => each.Value).ToArray(),
+        };
     }
 
     // An imported classifier's scores may be logits or margins.

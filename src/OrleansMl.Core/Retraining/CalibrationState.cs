@@ -11,7 +11,9 @@ public sealed record CalibrationState
     private const int MinRows = 10;
     private const int RowsPerRange = 200;
     private const int MaxRanges = 5;
-    private const int KeptCalibrations = 16;
+
+    // A stored prediction is explained with its own calibration, so about as many stay as versions do.
+    private const int KeptCalibrations = 128;
 
     // The fraction of a missed coverage that a batch of this many rows adds to the level (adaptive conformal inference).
     private const double LevelGain = 0.5;

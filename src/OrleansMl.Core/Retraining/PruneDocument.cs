@@ -12,4 +12,10 @@ public sealed record PruneDocument : CycleStepDocument
     )]
     [Range(2, 500)]
     public int Keep { get; init; } = DefaultKeep;
+
+    [Key(
+        "How many former champions are kept in addition, for as long as their stored predictions can be explained."
+    )]
+    [Range(0, 500)]
+    public int KeepServed { get; init; } = 100;
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Explanations;
 
 namespace OrleansMl.Services.Monitoring;
 
@@ -64,7 +65,7 @@ internal sealed partial class PredictionRetention(
 
                 await store.ForgetAsync(
                     model,
-                    expired,
+                    now - ExplainablePeriod.Of(policy),
                     QualityPolicies.RetrainingOf(policy) is null
                         ? quality.MaxPredictions
                         : int.MaxValue,

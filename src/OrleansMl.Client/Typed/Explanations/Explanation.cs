@@ -24,7 +24,22 @@ public sealed record Explanation<TLabel>
     [Id(3)]
     public double Baseline { get; init; }
 
-    /// <summary>The contributions, the largest in magnitude first.</summary>
+    /// <summary>The contributions, the largest in magnitude first. If a stored prediction has none, its notes say why, and the two values above are 0.</summary>
     [Id(4)]
     public IReadOnlyList<Contribution> Contributions { get; init; } = Array.Empty<Contribution>();
+
+    /// <summary>When a stored prediction was made; null for a row that was predicted by this call.</summary>
+    [Id(5)]
+    public DateTimeOffset? At { get; init; }
+
+    /// <summary>
+    /// The values that a stored prediction had, as text, by their names in <see cref="Contributions"/>. Window features are among them. A
+    /// missing value is null. Empty for a row that was predicted by this call.
+    /// </summary>
+    [Id(6)]
+    public IReadOnlyDictionary<string, string?> Inputs
+    {
+        get => field ?? new Dictionary<string, string?>();
+        init;
+    }
 }
