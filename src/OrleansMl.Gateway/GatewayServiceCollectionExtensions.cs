@@ -109,6 +109,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<IModelImporter, UploadedModelImporter>();
         services.AddSingleton<ModelReviews>().AddSingleton<BatchScores>();
         services.AddSingleton<ReferenceExport>().AddSingleton<BundledFeatures>();
+        services.AddSingleton<LoopExport>().AddSingleton<WindowImport>();
         services.TryAddSingleton<Derivations>();
         services.AddProjectIsolation();
         services.TryAddSingleton<TrainingStarts>();

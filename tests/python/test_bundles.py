@@ -102,13 +102,10 @@ def test_an_imported_bundle_predicts_rejects_and_alerts_alike_and_can_be_fine_tu
 
     for part in ("signature", "evaluations", "onnx", "weights"):
         assert target.get_model("churn").raw[part] == source.get_model("moved").raw[part]
-    assert target.model_report("churn@1").raw["sections"] == source.model_report("moved@1").raw["sections"]
-    reference = target.get_model("churn").raw["lineage"]["bundle"]["reference"]
-    with zipfile.ZipFile(bundle) as archive:
-        assert b"unused-secret" not in archive.read(f"files/{reference}")
+    pd.testing.assert_frame_equal(target.model_report("churn@1").metrics, source.model_report("moved@1").metrics)
 
     rows = customers(2).drop(columns="left")
-    drifted = {"instances": rows.assign(age=rows["age"] + 60, review="words of another kind!").to_dict("records")}
+    drifted = {"instances": rows.assign(age=rows["age"] * 12).to_dict("records")}
     missing = {"instances": [{"age": None, "city": "Oslo", "review": "good"}]}
     routes = [(silo, "/api/v1/models/moved"), (empty, "/api/v1/models/churn")]
     original, copy = (cluster.http("POST", f"{route}/predict", drifted)[1] for cluster, route in routes)
@@ -130,16 +127,25 @@ def test_an_imported_bundle_predicts_rejects_and_alerts_alike_and_can_be_fine_tu
     assert (lineage["parent"], lineage["encoders"]) == ("churn@1", ["churn-words@1"])
 
     original, copy = (wait_for_alerts(cluster, route, drifted) for cluster, route in routes)
-    # A bundle has no reference rows, so the copy reports as drift what the original diagnoses as a broken input.
-    assert original - copy == {("default-input", "age")}
-    assert copy - original == {("default-input-drift", "age")}
-    assert {"age", "review.unknown_words"} <= {feature for _, feature in copy}
+    assert original == copy == {("unit_change", "age")}
+
+
+def test_a_bundle_holds_no_row(bundle):
+    rows = customers(1)
+    with zipfile.ZipFile(bundle) as archive:
+        files = [archive.read(name) for name in archive.namelist()]
+    documents = b"".join(content for content in files if content.startswith(b"{"))
+
+    assert b"unused-secret" not in b"".join(files)
+    assert not [review for review in rows["review"] if review.encode() in b"".join(files)]
+    assert not [age for age in (rows["age"].min(), rows["age"].max()) if f":{age},".encode() in documents]
+    assert b'"golden"' not in documents.replace(b'"golden":null', b"")
 
 
 def wait_for_alerts(cluster, route, request):
     while True:
-        alerts = {(alert["rule"], alert.get("feature")) for alert in cluster.http("GET", f"{route}/alerts")[1]}
-        if ("unfamiliar", None) in alerts and len(alerts) > 1:
+        found = cluster.http("GET", f"{route}/alerts")[1]
+        if alerts := {(alert["cause"], alert["feature"]) for alert in found if alert.get("kind") == "input"}:
             return alerts
         cluster.http("POST", f"{route}/predict", request)
         time.sleep(0.5)

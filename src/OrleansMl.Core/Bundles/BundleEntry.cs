@@ -1,6 +1,8 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
 
 namespace OrleansMl.Core.Bundles;
 
@@ -29,6 +31,14 @@ public sealed record BundleEntry
     public IReadOnlyDictionary<string, string> FeatureViews { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>What the export left out, and which training rows it included.</summary>
+    /// <summary>The sources of those views that hold the model's own window features, by <c>name@version</c>; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, BundledWindows>? Windows { get; init; }
+
+    /// <summary>The settings of continuous training; null if it is off.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RetrainingPolicy? Retraining { get; init; }
+
+    /// <summary>What the export left out.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -43,7 +43,5 @@ public static class PortablePolicy
             yield return "payload logging";
         if (policy.Limits is not null)
             yield return "rate limits";
-        if (policy.Retraining is { IsStopped: false })
-            yield return "continuous training";
     }
 }

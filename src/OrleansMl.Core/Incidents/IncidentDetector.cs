@@ -28,6 +28,9 @@ public sealed class IncidentDetector
     public IncidentDetector(IReadOnlyList<SampledColumn> columns, IEnumerable<double[]> history) =>
         _columns = [.. columns.Zip(history, (column, values) => new ColumnHistory(column, values))];
 
+    /// <summary>The most rows of the history that are contiguous enough to form a block.</summary>
+    public int MaxBlockRows { get; init; } = int.MaxValue;
+
     /// <summary>Whether some column depends on the position of its row, as in data that was recorded over time.</summary>
     public bool IsOrdered => Array.Exists(_columns, column => column.IsOrdered);
 
@@ -115,7 +118,10 @@ public sealed class IncidentDetector
     {
         const double SizesPerDoubling = 3;
         var history = _columns[0].Values.Length;
-        var wanted = Math.Max(MinBlockRows, Math.Min(rows, history / MinBlocks));
+        var wanted = Math.Max(
+            MinBlockRows,
+            Math.Min(Math.Min(rows, MaxBlockRows), history / MinBlocks)
+        );
         return Math.Min(
             history,
             (int)Math.Pow(2, Math.Floor(SizesPerDoubling * Math.Log2(wanted)) / SizesPerDoubling)

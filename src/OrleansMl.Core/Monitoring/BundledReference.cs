@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Monitoring.Distance;
 using OrleansMl.Core.Tensors;
 
@@ -19,15 +20,15 @@ public sealed record BundledReference
     /// <summary>The statistics that requests are compared with; null if there are none.</summary>
     public DatasetManifest? Drift { get; init; }
 
-    /// <summary>The sampled texts of tokenized inputs, by descriptor plan.</summary>
+    /// <summary>The sampled texts of tokenized inputs, by descriptor plan. Only bundles of earlier releases have them.</summary>
     public IDictionary<string, IReadOnlyList<string>> Texts { get; init; } =
         new Dictionary<string, IReadOnlyList<string>>();
 
-    /// <summary>The descriptors of sampled images, by descriptor plan.</summary>
+    /// <summary>The descriptors of sampled images, by descriptor plan. Each descriptor is sorted on its own.</summary>
     public IDictionary<string, IReadOnlyList<double[]>> Images { get; init; } =
         new Dictionary<string, IReadOnlyList<double[]>>();
 
-    /// <summary>The rows of the out-of-distribution detector, by its plan's sample key.</summary>
+    /// <summary>The rows of the out-of-distribution detector, by its plan's sample key. Only bundles of earlier releases have them.</summary>
     public IDictionary<string, DistanceRows> Rows { get; init; } =
         new Dictionary<string, DistanceRows>();
 
@@ -54,7 +55,7 @@ public sealed record BundledReference
         )!;
     }
 
-    /// <summary>Reduces a manifest to what a version needs. The statistics of unused columns, such as customer IDs, must not leave the cluster.</summary>
+    /// <summary>Reduces a manifest to what a version needs. The statistics of unused columns, such as customer IDs, must not leave the cluster, nor the values of single rows.</summary>
     public static DatasetManifest Reduce(
         DatasetManifest dataset,
         ModelVersionSnapshot version,
@@ -65,8 +66,7 @@ public sealed record BundledReference
         var columns = new ReferenceColumns(version, dataset, policy);
         var used = signature
             .Inputs.Concat(signature.Outputs)
-            .Select(tensor => columns.Find(tensor.Name)?.Column.Name)
-            .ToHashSet();
+            .ToLookup(tensor => columns.Find(tensor.Name)?.Column.Name);
 
         return new DatasetManifest
         {
@@ -79,7 +79,17 @@ public sealed record BundledReference
                 .. dataset.Statistics.Select(split =>
                     split with
                     {
-                        Columns = [.. split.Columns.Where(column => used.Contains(column.Column))],
+                        Columns =
+                        [
+                            .. split
+                                .Columns.Where(column => used.Contains(column.Column))
+                                .Select(column =>
+                                    PortableStatistics.Of(
+                                        column,
+                                        used[column.Column].SelectMany(tensor => tensor.Values)
+                                    )
+                                ),
+                        ],
                     }
                 ),
             ],

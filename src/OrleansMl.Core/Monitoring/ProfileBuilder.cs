@@ -267,7 +267,7 @@ public static class ProfileBuilder
     }
 
     /// <summary>Spells a column's values as the tensor carries them: 0 and 1 as booleans, or booleans in the words of their file.</summary>
-    private static ColumnStatistics SpelledFor(
+    internal static ColumnStatistics SpelledFor(
         TensorSignature tensor,
         DatasetColumn column,
         ColumnStatistics statistics
@@ -405,7 +405,7 @@ public static class ProfileBuilder
         };
     }
 
-    private static IReadOnlyList<QuantilePoint> Points(
+    internal static IReadOnlyList<QuantilePoint> Points(
         DatasetColumn column,
         ColumnStatistics statistics
     ) =>

@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Serving.Watching;
+
 namespace OrleansMl.Core.Retraining;
 
 /// <summary>The attempts to replace one champion.</summary>
@@ -10,6 +12,12 @@ public sealed record ChampionProgress
 
     /// <summary>How many updates were begun.</summary>
     public int Attempts { get; init; }
+
+    /// <summary>How many cycles in a row have failed after collecting.</summary>
+    public int Failures { get; init; }
+
+    /// <summary>The active alert on them.</summary>
+    public AlertSnapshot? FailureAlert { get; init; }
 
     /// <summary>The version of the dataset that the last update learned.</summary>
     public int Dataset { get; init; }

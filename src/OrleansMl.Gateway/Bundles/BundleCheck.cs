@@ -1,9 +1,11 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Services.Serving;
@@ -85,11 +87,29 @@ internal static class BundleCheck
         }
     }
 
+    private static bool IsValid(BundledWindows? windows) =>
+        windows is { Topic: not null, Schema.Count: > 0 }
+        && windows.Schema.All(column =>
+            column?.Kind
+                is ColumnKind.Number
+                    or ColumnKind.Integer
+                    or ColumnKind.Text
+                    or ColumnKind.Date
+                    or ColumnKind.Boolean
+        );
+
     private static void CheckAttachments(BundleEntry entry, UnpackedBundle bundle)
     {
         var id = entry.Version.Id;
         if (entry.Policy is { } policy && ServingPolicyChecks.Problems(policy) is [var problem, ..])
             throw BundleArchive.Invalid($"the serving policy of {id} is invalid: {problem}");
+        if (
+            entry.Retraining is { } loop
+            && RetrainingPolicyChecks.Problems(loop).FirstOrDefault() is { } flaw
+        )
+            throw BundleArchive.Invalid($"the continuous training of {id} is invalid: {flaw}");
+        if (entry.Windows?.Values.All(IsValid) is false)
+            throw BundleArchive.Invalid($"the window features of {id} are incomplete.");
         if (entry.Version.Lineage.Bundle!.Reference is { } reference)
             BundleArchive.ReadJson<BundledReference>(
                 bundle.Paths[reference],

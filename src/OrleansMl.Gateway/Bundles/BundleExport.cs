@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
@@ -24,6 +25,7 @@ namespace OrleansMl.Gateway.Bundles;
 internal sealed class BundleExport(
     ReferenceExport references,
     BundledFeatures features,
+    LoopExport loops,
     IArtifactStore store,
     ILocalArtifacts artifacts,
     IProjects projects,
@@ -101,6 +103,7 @@ internal sealed class BundleExport(
             return version.Id;
 
         List<string> notes = [];
+        version = await loops.CompleteAsync(version, Aborted);
         var lineage = version.Lineage;
         var encoders = await AddTrainingSourcesAsync(version.Id, lineage.Encoders ?? [], notes);
         await AddTrainingSourcesAsync(
@@ -112,6 +115,11 @@ internal sealed class BundleExport(
             version = await PinStepsAsync(version);
 
         var (policy, reference) = await CaptureServingAsync(version, notes);
+        var views = await features.DescribeAsync(
+            version.Signature,
+            view => MayRead(ResourceKind.FeatureView, view),
+            Aborted
+        );
         var origin = lineage.Bundle
             ?? new BundleOrigin
             {
@@ -131,18 +139,18 @@ internal sealed class BundleExport(
                     {
                         Encoders = encoders.Count > 0 ? encoders : null,
                         Bundle = origin with { Reference = reference },
+                        Seen = null,
                     },
-                    // Its predictions describe single rows of the training data.
+                    // These files hold or describe single rows of the training data.
                     Judged = null,
+                    Golden = null,
                     Notes = [.. version.Notes.Where(IsPortable)],
                 },
                 Reports = await ListReportsAsync(version, notes),
-                Policy = policy,
-                FeatureViews = await features.DescribeAsync(
-                    version.Signature,
-                    view => MayRead(ResourceKind.FeatureView, view),
-                    Aborted
-                ),
+                Policy = policy is null ? null : PortablePolicy.Of(policy),
+                Retraining = policy?.Retraining is { IsStopped: false } loop ? loop : null,
+                FeatureViews = views,
+                Windows = await features.DescribeWindowsAsync(version.Id.Name, views, Aborted),
                 Notes = notes,
             }
         );
@@ -222,7 +230,7 @@ internal sealed class BundleExport(
             notes,
             Aborted
         );
-        return (PortablePolicy.Of(policy), json is null ? null : await AddFileAsync(json));
+        return (policy, json is null ? null : await AddFileAsync(json));
     }
 
     private async Task<List<ReportSummary>> ListReportsAsync(
@@ -246,7 +254,13 @@ internal sealed class BundleExport(
             try
             {
                 await ReportAccess.RequireReadAsync(context, report);
-                readable.Insert(0, report);
+                readable.Insert(
+                    0,
+                    report with
+                    {
+                        Artifact = await AddReportAsync(report.Artifact),
+                    }
+                );
             }
             catch (Exception error) when (error is RequestException or AccessRefusedException)
             {
@@ -257,6 +271,19 @@ internal sealed class BundleExport(
         }
 
         return readable;
+    }
+
+    private async Task<ArtifactId> AddReportAsync(ArtifactId stored)
+    {
+        await using var json = await store.OpenReadAsync(stored, range: null, Aborted);
+        var report = await JsonSerializer.DeserializeAsync<ModelReport>(
+            json,
+            ContractsJson.Options,
+            Aborted
+        );
+        return await AddFileAsync(
+            JsonSerializer.SerializeToUtf8Bytes(PortableReport.Of(report!), ContractsJson.Options)
+        );
     }
 
     private async Task<ArtifactId> AddFileAsync(byte[] content)

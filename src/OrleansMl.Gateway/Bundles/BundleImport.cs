@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
@@ -64,12 +65,8 @@ internal sealed class BundleImport(
         if (history is { } dataset)
             await RequireHistoryAsync(dataset);
 
-        List<BundleEntry> entries = [];
         foreach (var entry in bundle.Manifest.Versions)
-        {
             await RequireTargetAsync(NameOf(entry), entry);
-            entries.Add(await features.ConnectAsync(entry, NameOf(entry), MayReadAsync, Aborted));
-        }
 
         foreach (var path in bundle.Paths.Values)
         {
@@ -84,6 +81,19 @@ internal sealed class BundleImport(
             () => Task.CompletedTask,
             Aborted
         );
+
+        List<BundleEntry> entries = [];
+        foreach (var entry in bundle.Manifest.Versions)
+            entries.Add(
+                await features.ConnectAsync(
+                    entry,
+                    NameOf(entry),
+                    MayReadAsync,
+                    MayCreate,
+                    Caller.Name(context),
+                    Aborted
+                )
+            );
 
         List<string> notes = [];
         foreach (var dependency in entries[..^1])
@@ -112,6 +122,15 @@ internal sealed class BundleImport(
 
         Task<bool> MayReadAsync(string view) =>
             DataAccess.MayReadAsync(context, ResourceKind.FeatureView, view);
+
+        bool MayCreate(ResourceKind kind, string name) =>
+            Caller.May(
+                context,
+                kind is ResourceKind.Topic ? Permission.Operate : Permission.Train,
+                kind,
+                name,
+                ownerOnly: true
+            );
 
         string NameOf(BundleEntry entry) =>
             entry.Suffix.Length == 0 ? model : $"{model}-{entry.Suffix}";
@@ -203,6 +222,7 @@ internal sealed class BundleImport(
             Weights = source.Weights,
             Golden = source.Golden,
             Signature = source.Signature,
+            RowClass = source.RowClass,
             Lineage = LineageOf(source, TargetOf(name, entry)) with
             {
                 Dataset = ReadsHistory(entry) ? history : null,
@@ -219,7 +239,8 @@ internal sealed class BundleImport(
             .RegisterVersionAsync(registration, CancellationToken.None);
 
         // The stored note decides, because the model is no longer new when an interrupted import is repeated.
-        if (policy is not null && version.Notes.Contains(BundleEntry.NotePrefix + PolicyApplied))
+        var isNew = version.Notes.Contains(BundleEntry.NotePrefix + PolicyApplied);
+        if (policy is not null && isNew)
             await context
                 .Grain<IModelServingGrain>(name)
                 .SetAsync(
@@ -234,8 +255,32 @@ internal sealed class BundleImport(
         foreach (var report in entry.Reports)
             await StoreReportAsync(report, version.Id);
 
+        // A dependency gets no requests of its own whose outcomes it could learn.
+        if (isNew && entry is { Retraining: { } loop, Suffix: "" })
+            version = await StartLoopAsync(version, loop);
+
         routes.Invalidate(name);
         return version;
+    }
+
+    private async Task<ModelVersionSnapshot> StartLoopAsync(
+        ModelVersionSnapshot version,
+        RetrainingPolicy policy
+    )
+    {
+        string note;
+        try
+        {
+            await context
+                .Grain<IModelRetrainingGrain>(version.Id.Name)
+                .StartAsync(policy, Caller.Name(context), CancellationToken.None);
+            note = "Continuous training is on, and learns from this cluster's outcomes.";
+        }
+        catch (Exception error) when (error is InvalidInputException or ConflictException)
+        {
+            note = $"Continuous training could not be turned on. {error.Message}";
+        }
+        return version with { Notes = [.. version.Notes, BundleEntry.NotePrefix + note] };
     }
 
     /// <summary>Returns the name that a dependency's name was derived from; null for the exported version.</summary>

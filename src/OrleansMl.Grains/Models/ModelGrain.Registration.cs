@@ -170,6 +170,20 @@ internal sealed partial class ModelGrain
                 promotion.Reason,
                 version.RegisteredBy
             );
+
+            // An application's own versions get the alias later, which moves their class too.
+            if (
+                version is { RowClass: not null, Lineage.Bundle: not null }
+                && promotion.Previous is { } previous
+            )
+                next = next with
+                {
+                    RowClasses = ClassSuccession.Move(
+                        next.ToSnapshot(Name),
+                        await ReadVersionAsync(previous, cancellationToken),
+                        version
+                    ),
+                };
         }
 
         await CommitRegistrationAsync(next, pending.CommandId, version.Id.Version);

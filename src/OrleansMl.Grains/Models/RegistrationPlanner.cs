@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Training.Online;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
@@ -48,7 +49,8 @@ internal sealed class RegistrationPlanner(
             Unbatched = registration.Unbatched,
         };
         var takeover = new Takeover(state, registration, candidate, readVersion);
-        var isHeld = registration.RowClass is not null && state.LastVersion > 0;
+        var isHeld =
+            registration is { RowClass: not null, Lineage.Bundle: null } && state.LastVersion > 0;
         var (decision, deferred) = await DecidePromotionAsync(
             id,
             registration,
@@ -288,6 +290,8 @@ internal sealed class RegistrationPlanner(
         var isCopy = served is not null && IsSameBundle(served, registration);
         if (isCopy && decision is null)
             decision = DecideReconnection(served!, registration);
+        if (served is not null && !isCopy)
+            decision ??= DecideDeployment(served, registration);
 
         var succession = ModelSuccession.Decide(
             model,
@@ -340,6 +344,25 @@ internal sealed class RegistrationPlanner(
     private static bool IsSameBundle(ModelVersionSnapshot served, ModelRegistration registration) =>
         served.Lineage.Bundle?.Version == registration.Lineage.Bundle?.Version
         && served.Onnx == registration.Onnx;
+
+    /// <summary>Promotes the bundle of an application's class, unless the served version has that class and has learned this cluster's outcomes.</summary>
+    private PromotionDecision? DecideDeployment(
+        ModelVersionSnapshot served,
+        ModelRegistration registration
+    ) =>
+        registration.RowClass is { } rowClass
+        && (
+            rowClass != state.RowClasses?.Current
+            || served.Lineage.Dataset?.Name != RetrainingNames.Dataset(name)
+        )
+            ? new PromotionDecision
+            {
+                Alias = PromotionPolicy.ChampionAlias,
+                Promoted = true,
+                Previous = served.Id.Version,
+                Reason = "it was imported for the application's class",
+            }
+            : null;
 
     /// <summary>Promotes a bundle over its own earlier import if it can now look up more features, as the note on that import advised.</summary>
     private PromotionDecision? DecideReconnection(

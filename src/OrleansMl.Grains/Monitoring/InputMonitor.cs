@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Monitoring.FirstTraffic;
 using OrleansMl.Core.Monitoring.Inputs;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Scoring;
@@ -35,12 +36,52 @@ internal sealed partial class InputMonitor(
     )
     {
         state = CheckRejections(state, open.Profile, window, isClosed: true);
-        if (
-            open.SampleOf(window.Window) is not { } sample
-            || !await TryReadReferenceAsync(open, cancellationToken)
-        )
+        if (open.SampleOf(window.Window) is not { } sample)
             return state;
+        if (await TryReadReferenceAsync(state, open, cancellationToken))
+            state = await CheckWindowAsync(state, open, policy, window, sample, cancellationToken);
+        return open.Profile.Sampling!.Dataset is null
+            ? Learn(state, open.Profile, window, sample)
+            : state;
+    }
 
+    /// <summary>Adds a window to the history of a version without reference rows.</summary>
+    private ModelWatchState Learn(
+        ModelWatchState state,
+        VersionProfile profile,
+        WindowCounts window,
+        InputSample sample
+    )
+    {
+        var stored = MonitoringWindowClosing.FindOrBegin(state, profile, window);
+        var active = Active(state, profile, AlertKinds.Input);
+        (state, var inputs) = TrafficHistories.Add(
+            state,
+            profile.Sampling!,
+            stored.Inputs ?? new(),
+            sample,
+            active
+        );
+        state = With(state, stored with { Inputs = inputs });
+        return inputs is not null
+            ? state
+            : Apply(
+                state,
+                active,
+                [],
+                "The change has lasted much longer than the requests before it, so it now counts as normal."
+            );
+    }
+
+    private async Task<ModelWatchState> CheckWindowAsync(
+        ModelWatchState state,
+        OpenWindows open,
+        WatchPolicy policy,
+        WindowCounts window,
+        InputSample sample,
+        CancellationToken cancellationToken
+    )
+    {
         var plan = open.Profile.Sampling!;
         var start = open.Profile.BeginOf(window.Window);
         var end = open.Profile.BeginOf(window.Window + 1);
@@ -126,7 +167,7 @@ internal sealed partial class InputMonitor(
         if (
             !hasMissingValues
             || open.SampleOf(window.Window) is not { } sample
-            || !await TryReadReferenceAsync(open, cancellationToken)
+            || !await TryReadReferenceAsync(state, open, cancellationToken)
         )
             return state;
 
@@ -259,17 +300,26 @@ internal sealed partial class InputMonitor(
     }
 
     private async Task<bool> TryReadReferenceAsync(
+        ModelWatchState state,
         OpenWindows open,
         CancellationToken cancellationToken
     )
     {
+        var plan = open.Profile.Sampling!;
         try
         {
-            if (open.Unreadable is null)
-                open.Reference ??= await references.ReadAsync(
-                    open.Profile.Sampling!,
-                    cancellationToken
-                );
+            if (plan.Dataset is null)
+            {
+                var history = TrafficHistories.Find(state, plan)
+                    ?? new TrafficLearning(plan).Begin();
+                if (open.Reference?.Traffic?.History != history)
+                    open.Reference = await ScoringCalls.OffPoolAsync(
+                        () => InputReferences.Learn(plan, history),
+                        cancellationToken
+                    );
+            }
+            else if (open.Unreadable is null)
+                open.Reference ??= await references.ReadAsync(plan, cancellationToken);
         }
         catch (Exception error) when (error is InvalidInputException or ArtifactNotFoundException)
         {
@@ -298,11 +348,12 @@ internal sealed partial class InputMonitor(
     )
     {
         var (detector, probe) = open.Reference!;
+        var traffic = open.Reference.Traffic;
         var profile = open.Profile;
         var block = InputSamples.ToColumns(profile.Sampling!, stream.Pending!);
         var memory = stream.Memory?.Count == block.Length ? stream.Memory : null;
         var findings = await ScoringCalls.OffPoolAsync(
-            () => detector.Check(block, memory),
+            () => detector.Check(traffic?.ToCodes(block) ?? block, memory),
             cancellationToken
         );
 
@@ -314,6 +365,9 @@ internal sealed partial class InputMonitor(
         foreach (
             var (rank, (fault, continued)) in writer
                 .Group(findings, active)
+                .Where(each =>
+                    each.Active is not null || traffic?.Supports(each.Fault) is not false
+                )
                 .OrderBy(each => (each.Active is null, !each.Fault.IsCertain))
                 .Index()
         )
@@ -333,7 +387,8 @@ internal sealed partial class InputMonitor(
                 continue;
             }
 
-            var isEstimated = probe is not null && rank < 2 * MaxFaults;
+            var isEstimated =
+                probe is not null && rank < 2 * MaxFaults && traffic?.CanReplay(fault) is not false;
             var effect = isEstimated
                 ? await references.EstimateAsync(profile.Version, probe!, fault, cancellationToken)
                 : null;

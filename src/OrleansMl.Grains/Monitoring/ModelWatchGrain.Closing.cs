@@ -193,7 +193,7 @@ internal sealed partial class ModelWatchGrain
             input =>
                 diagnoses
                 && open.Unreadable is null
-                && open.Profile.Sampling?.Covers(input) == true,
+                && TrafficHistories.IsChecked(state, open.Profile.Sampling, input),
             time.GetUtcNow()
         );
 

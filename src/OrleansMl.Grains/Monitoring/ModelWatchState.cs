@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring.FirstTraffic;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Serving;
 
@@ -36,6 +37,14 @@ internal sealed record ModelWatchState
     /// <summary>The silos' counts for the windows that were open at the last checkpoint.</summary>
     [Id(6)]
     public IReadOnlyList<WatchReport> Open
+    {
+        get => field ?? [];
+        init;
+    }
+
+    /// <summary>The requests that versions without reference rows are compared with, the last used one last.</summary>
+    [Id(7)]
+    public TrafficHistory[] Histories
     {
         get => field ?? [];
         init;

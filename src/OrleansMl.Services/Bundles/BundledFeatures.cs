@@ -1,15 +1,18 @@
 using System.Globalization;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Features;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Bundles;
 
 /// <summary>Reconnects a bundled model to the feature store. A view with the same name but another definition would supply wrong values.</summary>
-public sealed class BundledFeatures(IGrainFactory grains, IProjects projects)
+public sealed class BundledFeatures(IGrainFactory grains, IProjects projects, WindowImport windows)
 {
     /// <summary>Returns the definitions of the readable views that supply a model's inputs, by <c>name@version</c>.</summary>
     public async Task<IReadOnlyDictionary<string, string>> DescribeAsync(
@@ -35,25 +38,50 @@ public sealed class BundledFeatures(IGrainFactory grains, IProjects projects)
         return definitions;
     }
 
-    /// <summary>Points an entry's inputs at the identical views that a model may read, and makes the others ordinary inputs.</summary>
+    /// <summary>Returns the sources of the views that an application has declared for the model's windows; null if there are none.</summary>
+    /// <param name="definitions">The result of <see cref="DescribeAsync"/>.</param>
+    public async Task<IReadOnlyDictionary<string, BundledWindows>?> DescribeWindowsAsync(
+        string model,
+        IReadOnlyDictionary<string, string> definitions,
+        CancellationToken cancellationToken
+    )
+    {
+        Dictionary<string, BundledWindows> sources = [];
+        foreach (var (view, definition) in definitions)
+        {
+            if (
+                view.Split('@')[0] == WindowNames.OfView(model, definition)
+                && FeatureViewDocument.Parse(definition).Topic is { } events
+                && await grains.GetGrain<ITopicSettingsGrain>(events).GetAsync(cancellationToken)
+                    is { } topic
+                && await grains
+                    .GetGrain<IDatasetGrain>(events)
+                    .GetVersionAsync(null, cancellationToken)
+                    is { } history
+            )
+                sources[view] = new(history.Schema, topic);
+        }
+
+        return sources.Count > 0 ? sources : null;
+    }
+
+    /// <summary>Points an entry's inputs at the identical views that a model may read, creates those of its own windows, and makes the others ordinary inputs.</summary>
     /// <param name="mayRead">Checks whether the importer may read a view, whose values the model could return.</param>
+    /// <param name="mayCreate">Checks whether the importer may create the resources of window features.</param>
+    /// <param name="by">The importer's name.</param>
     public async Task<BundleEntry> ConnectAsync(
         BundleEntry entry,
         string model,
         Func<string, Task<bool>> mayRead,
+        Func<ResourceKind, string, bool> mayCreate,
+        string by,
         CancellationToken cancellationToken
     )
     {
         var signature = entry.Version.Signature;
         Dictionary<string, string?> local = [];
         foreach (var view in ViewsOf(signature))
-            local[view] = await FindAsync(
-                view.Split('@')[0],
-                entry.FeatureViews.GetValueOrDefault(view),
-                model,
-                mayRead,
-                cancellationToken
-            );
+            local[view] = await FindOrCreateAsync(view);
 
         // If a disconnected input stayed optional, a request with only the keys would silently get imputed values.
         var inputs = signature.Inputs.Select(input =>
@@ -75,6 +103,30 @@ public sealed class BundledFeatures(IGrainFactory grains, IProjects projects)
             Version = entry.Version with { Signature = signature with { Inputs = [.. inputs] } },
             Notes = [.. entry.Notes, .. notes],
         };
+
+        async Task<string?> FindOrCreateAsync(string view)
+        {
+            var definition = entry.FeatureViews.GetValueOrDefault(view);
+            var original = await FindLocalAsync(view.Split('@')[0], definition);
+            if (definition is null || entry.Windows?.GetValueOrDefault(view) is not { } source)
+                return original;
+
+            var (name, events, document) = WindowImport.Rename(definition, source, model);
+            if ((await FindLocalAsync(name, document) ?? original) is { } existing)
+                return existing;
+            if (
+                !mayCreate(ResourceKind.Dataset, events)
+                || !mayCreate(ResourceKind.Topic, events)
+                || !mayCreate(ResourceKind.FeatureView, name)
+            )
+                return null;
+
+            await windows.CreateAsync(definition, source, model, by, cancellationToken);
+            return await FindLocalAsync(name, document);
+        }
+
+        Task<string?> FindLocalAsync(string view, string? definition) =>
+            FindAsync(view, definition, model, mayRead, cancellationToken);
     }
 
     private async Task<string?> FindAsync(

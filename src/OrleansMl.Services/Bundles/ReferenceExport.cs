@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Privacy;
@@ -13,7 +12,7 @@ using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Bundles;
 
-/// <summary>Captures what monitoring, explanations and file scoring read from a version's datasets.</summary>
+/// <summary>Captures what monitoring, explanations and file scoring read from a version's datasets, without any row.</summary>
 public sealed class ReferenceExport(
     IGrainFactory grains,
     ILocalArtifacts artifacts,
@@ -25,7 +24,7 @@ public sealed class ReferenceExport(
     /// <summary>Returns a <see cref="BundledReference"/> as JSON, or null if nothing is known about the version's data.</summary>
     /// <param name="policy">The model's monitoring settings.</param>
     /// <param name="mayRead">Whether the caller may read a dataset.</param>
-    /// <param name="notes">Receives what is missing, and which rows are included.</param>
+    /// <param name="notes">Receives what is missing.</param>
     public async Task<byte[]?> CaptureAsync(
         ModelVersionSnapshot version,
         WatchPolicy policy,
@@ -35,9 +34,22 @@ public sealed class ReferenceExport(
     )
     {
         var lineage = version.Lineage;
-        var reference = lineage.Bundle?.Reference is { } file
+        var imported = lineage.Bundle?.Reference is { } file
             ? await BundledReference.ReadAsync(artifacts, file, cancellationToken)
             : new BundledReference();
+
+        // The bundle of an earlier release may have brought rows.
+        var reference = new BundledReference
+        {
+            Training = imported.Training,
+            Drift = imported.Drift is { } drift
+                ? BundledReference.Reduce(drift, version, policy)
+                : null,
+            Images = imported.Images.ToDictionary(
+                each => each.Key,
+                each => (IReadOnlyList<double[]>)Unlink(each.Value)
+            ),
+        };
         if (await FindAsync(lineage.Data?.Source ?? lineage.Dataset) is { } training)
             reference = reference with
             {
@@ -56,7 +68,7 @@ public sealed class ReferenceExport(
                 {
                     Drift = BundledReference.Reduce(dataset, version, policy),
                 };
-                await AddSamplesAsync(
+                await AddImagesAsync(
                     reference,
                     ProfileBuilder.Build(version, dataset, policy),
                     notes,
@@ -71,7 +83,7 @@ public sealed class ReferenceExport(
 
         return reference is { Training: null, Drift: null }
             ? null
-            : Serialize(reference, version.Id, notes);
+            : JsonSerializer.SerializeToUtf8Bytes(reference, ContractsJson.Options);
 
         async Task<DatasetManifest?> FindAsync(DatasetVersionId? wanted) =>
             wanted is { } known
@@ -85,41 +97,37 @@ public sealed class ReferenceExport(
                 : null;
     }
 
-    private async Task AddSamplesAsync(
+    /// <summary>Keeps the distribution of each descriptor, but not which values belong to one image.</summary>
+    private static double[][] Unlink(IReadOnlyList<double[]> images)
+    {
+        var rows = images.Select(image => new double[image.Length]).ToArray();
+        for (var descriptor = 0; rows.Length > 0 && descriptor < rows[0].Length; descriptor++)
+        {
+            foreach (var (row, value) in images.Select(image => image[descriptor]).Order().Index())
+                rows[row][descriptor] = value;
+        }
+        return rows;
+    }
+
+    private async Task AddImagesAsync(
         BundledReference reference,
         VersionProfile profile,
         ICollection<string> notes,
         CancellationToken cancellationToken
     )
     {
-        foreach (var plan in profile.Descriptors)
-        {
-            if (plan.IsImage)
-                await AddAsync(
-                    reference.Images,
-                    plan.Key,
-                    _samples.DescribeImagesAsync(plan, cancellationToken)
-                );
-            else
-                await AddAsync(
-                    reference.Texts,
-                    plan.Key,
-                    _samples.SampleAsync(plan, cancellationToken)
-                );
-        }
-
-        if (profile.Distance is { } distance)
-            await AddAsync(
-                reference.Rows,
-                distance.SampleKey,
-                _samples.SampleAsync(distance, cancellationToken)
+        if (profile.Distance is not null || profile.Descriptors.Any(plan => !plan.IsImage))
+            notes.Add(
+                $"The drift of texts and out-of-distribution rows are measured against rows, which the bundle of {profile.Version} does not hold. Set watch.reference to a dataset of this cluster to measure them."
             );
 
-        async Task AddAsync<T>(IDictionary<string, T> samples, string key, Task<T> sample)
+        foreach (var plan in profile.Descriptors.Where(plan => plan.IsImage))
         {
             try
             {
-                samples[key] = await sample;
+                reference.Images[plan.Key] = Unlink(
+                    await _samples.DescribeImagesAsync(plan, cancellationToken)
+                );
             }
             catch (InvalidInputException error)
             {
@@ -128,29 +136,5 @@ public sealed class ReferenceExport(
                 );
             }
         }
-    }
-
-    private static byte[] Serialize(
-        BundledReference reference,
-        ModelVersionId version,
-        ICollection<string> notes
-    )
-    {
-        var json = JsonSerializer.SerializeToUtf8Bytes(reference, ContractsJson.Options);
-        if (json.Length > BundleManifest.MaxJsonBytes)
-        {
-            notes.Add(
-                $"The reference rows of {version} exceed {BundleManifest.MaxJsonBytes >> 20} MiB and were left out. Set watch.reference to detect text drift and out-of-distribution rows."
-            );
-            reference.Texts.Clear();
-            reference.Rows.Clear();
-            return JsonSerializer.SerializeToUtf8Bytes(reference, ContractsJson.Options);
-        }
-
-        if (reference.Texts.Count + reference.Rows.Count > 0)
-            notes.Add(
-                $"The drift reference of {version} contains a sample of the inputs in {reference.Drift?.Id}."
-            );
-        return json;
     }
 }

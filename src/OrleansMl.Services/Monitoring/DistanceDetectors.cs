@@ -156,7 +156,7 @@ internal sealed class DistanceDetectors(ILocalArtifacts artifacts, IDatasetShard
             .TryGetValue(key, out var sample)
             ? sample
             : throw new InvalidInputException(
-                "The model's bundle has no sample for these monitoring settings. Set watch.reference to a dataset of this cluster, or apply the settings to the original model and export it again."
+                "The model's bundle has no rows to compare with. Set watch.reference to a dataset of this cluster."
             );
 
     private DistanceSample Read(DistanceSample sample, string path)

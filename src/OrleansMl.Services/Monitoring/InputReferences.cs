@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Incidents;
+using OrleansMl.Core.Monitoring.FirstTraffic;
 using OrleansMl.Core.Monitoring.Inputs;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training.Evaluators;
@@ -33,7 +34,7 @@ internal sealed class InputReferences(
         if (artifacts is null || shards is null)
             throw new InvalidInputException("This silo has no artifact store.");
 
-        var history = new InputHistory(plan);
+        var history = new InputHistory(plan, plan.Dataset!);
         foreach (var (shard, skip, take) in history.ListRanges())
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
@@ -46,6 +47,16 @@ internal sealed class InputReferences(
 
         var (detector, probe) = await ScoringCalls.OffPoolAsync(history.Build, cancellationToken);
         return new(detector, probe);
+    }
+
+    /// <summary>Learns from a history of requests; null while there is nothing to compare with.</summary>
+    public static InputReference? Learn(SamplePlan plan, TrafficHistory history)
+    {
+        if (TrafficReference.Of(plan, history) is not { } traffic)
+            return null;
+
+        var (detector, probe) = traffic.Build();
+        return new(detector, probe) { Traffic = traffic };
     }
 
     /// <summary>Predicts the probe's rows with and without a fault; null if the version cannot do that now.</summary>

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Monitoring.FirstTraffic;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
@@ -65,7 +66,7 @@ internal sealed class WatchProfiles(
         var profile =
             policy.Reference is null && record.Lineage.Bundle?.Reference is { } bundled
                 ? await BuildBundledAsync(record, bundled, policy, cancellationToken)
-                : ProfileBuilder.Build(
+                : Build(
                     record,
                     isRevoked || record.Lineage.Protects(rows)
                         ? null
@@ -84,6 +85,18 @@ internal sealed class WatchProfiles(
     /// <inheritdoc/>
     public void DropCached() => _profiles.Clear();
 
+    private static VersionProfile Build(
+        ModelVersionSnapshot version,
+        DatasetManifest? reference,
+        WatchPolicy policy
+    ) =>
+        TrafficPlans.AddTo(
+            ProfileBuilder.Build(version, reference, policy),
+            version,
+            reference,
+            policy
+        );
+
     private async Task<VersionProfile> BuildBundledAsync(
         ModelVersionSnapshot version,
         ArtifactId file,
@@ -92,7 +105,7 @@ internal sealed class WatchProfiles(
     )
     {
         var reference = await BundledReference.ReadAsync(artifacts, file, cancellationToken);
-        var profile = ProfileBuilder.Build(version, reference.Drift, policy);
+        var profile = Build(version, reference.Drift, policy);
         return profile with
         {
             Distance = profile.Distance is { } distance ? distance with { Bundled = file } : null,

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Services.Flows;
 
 namespace OrleansMl.Services.Retraining;
@@ -21,5 +22,38 @@ internal abstract class CycleStep<TDocument>(Cycles cycles, TimeProvider time)
         StepCall call,
         TDocument document,
         CancellationToken stop
-    ) => await RunAsync(call, await cycles.OpenAsync(document.Model, stop), document, stop);
+    )
+    {
+        var cycle = await cycles.OpenAsync(document.Model, stop);
+        var result = await RunAsync(call, cycle, document, stop);
+        if (Name is RetrainingFlow.Update && cycle.State.Progress.Failures > 0)
+            await cycles.ChangeAlertsAsync(cycle.Model, FailedUpdates.Clear, stop);
+        return result;
+    }
+
+    protected override async Task RecordFailureAsync(
+        string model,
+        Exception error,
+        CancellationToken stop
+    )
+    {
+        if (await cycles.FindPolicyAsync(model, stop) is null)
+            return;
+
+        var (_, served) = await cycles.FindServedAsync(model, stop);
+        await cycles.ChangeAlertsAsync(
+            model,
+            state =>
+                state with
+                {
+                    Progress = FailedUpdates.Record(
+                        state.Progress,
+                        served.Id,
+                        error.Message,
+                        Time.GetUtcNow()
+                    ),
+                },
+            stop
+        );
+    }
 }

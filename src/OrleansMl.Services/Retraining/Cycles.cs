@@ -91,6 +91,18 @@ internal sealed class Cycles(
             State = await store.ChangeStateAsync(cycle.Model, change, cancellationToken),
         };
 
+    /// <summary>Changes the state, and publishes its alerts.</summary>
+    public async Task ChangeAlertsAsync(
+        string model,
+        Func<RetrainingState, RetrainingState> change,
+        CancellationToken cancellationToken
+    ) =>
+        await PublishAlertsAsync(
+            model,
+            await store.ChangeStateAsync(model, change, cancellationToken),
+            cancellationToken
+        );
+
     /// <summary>Makes the state's alerts the model's active ones.</summary>
     public Task PublishAlertsAsync(
         string model,
@@ -104,6 +116,7 @@ internal sealed class Cycles(
                 {
                     state.HeldAlert,
                     state.StalledAlert,
+                    state.Progress.FailureAlert,
                     state.Race.Alert,
                     state.Collecting.SilenceAlert,
                     state.Collecting.FailureAlert,

@@ -10,11 +10,11 @@ from pathlib import Path
 import pandas as pd
 from silos import ROOT, Silo
 
-from . import canaries, replay
+from . import canaries, imports, replay
 from .replay import FAULTY_WINDOWS, SOUND_WINDOWS, Lane, Subject
 from .tables import DESIGN, HELD_OUT, TABLES, WINDOWS, read
 
-PARTS = ["alerts", "appends", "canaries"]
+PARTS = ["alerts", "appends", "canaries", "imports"]
 # A window is normal if its loss is below this multiple of the test score.
 NORMAL = 1.25
 DOUBLED = 2
@@ -112,6 +112,7 @@ def main() -> int:
     parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS)
     parser.add_argument("--tables", nargs="+", choices=[*TABLES, "design", "held-out"], default=["held-out"])
     parser.add_argument("--canaries", type=int, default=200, help="of each kind, on the first table with classes")
+    parser.add_argument("--lanes", type=int, default=4, help="of four faults each, per table and kind of import")
     parser.add_argument("--out", type=Path, default=ROOT / "artifacts/bench/monitoring.json")
     options = parser.parse_args()
     warnings.simplefilter("ignore")
@@ -122,7 +123,7 @@ def main() -> int:
         silo = Silo.start(data, {"Code:Enabled": "false", "Silo:Slots": "cpu:0", **replay.SETTINGS})
         try:
             subjects = [Subject(silo, table) for table in tables]
-            parts = dict(zip(PARTS, [alerts, appends, rollouts], strict=True))
+            parts = dict(zip(PARTS, [alerts, appends, rollouts, imports.measure], strict=True))
             rows = [row for name in options.only for row in parts[name](silo, subjects, options)]
         finally:
             silo.stop()

@@ -6,6 +6,7 @@ using OrleansMl.Client.Rows;
 using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Serving.Events;
 using static System.FormattableString;
 
@@ -14,9 +15,7 @@ namespace OrleansMl.Client.Typed.Windows;
 /// <summary>Writes rows as the events of a model's window features, and defines the views over them.</summary>
 internal sealed class WindowEvents
 {
-    private const string AvailableAt = "available_at";
-    private const int MaxModelLengthInName = 48;
-    private const int HashLength = 8;
+    private const string AvailableAt = WindowNames.AvailableAt;
     private const int MaxBatch = 1_000;
 
     /// <summary>The time that silos get to read new events. They follow the topic in the background, and a request cannot wait for a position.</summary>
@@ -56,21 +55,18 @@ internal sealed class WindowEvents
                 .OrderBy(member => member.Column, StringComparer.Ordinal),
         ];
 
-        // Events with other columns get another topic, so that a class can be deployed silo by silo.
-        var prefix = model[..Math.Min(model.Length, MaxModelLengthInName)];
-        var hash = Fingerprints.Of([
+        Name = WindowNames.OfEvents(
             model,
             plan.Key.Column,
             plan.Time.Column,
-            .. _columns.Select(member => $"{member.Column}:{member.Kind}"),
-        ]);
-        Name = $"{prefix}-events-{hash[..HashLength]}";
+            _columns.Select(member => (member.Column, member.Kind!.Value))
+        );
         Views =
         [
             .. plan
                 .Windows.GroupBy(window => window.By.Column)
                 .Select(Define)
-                .Select(view => ($"{prefix}-windows-{Fingerprints.Of(view)[..HashLength]}", view)),
+                .Select(view => (WindowNames.OfView(model, view), view)),
         ];
     }
 

@@ -15,7 +15,7 @@ public sealed class EffectProbe(
     double[][] codes
 )
 {
-    private const string UnknownCategory = "(a category that training never saw)";
+    internal const string UnknownCategory = "(a category that training never saw)";
 
     /// <summary>Returns the rows as the model's inputs.</summary>
     /// <param name="incident">The fault to apply; null for the rows as they are.</param>

@@ -155,11 +155,14 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
     public static string NameOf(IncidentCause cause) =>
         JsonNamingPolicy.SnakeCaseLower.ConvertName($"{cause}");
 
+    internal static IncidentCause CauseOf(AlertSnapshot alert) =>
+        Enum.GetValues<IncidentCause>()
+            .FirstOrDefault(each => NameOf(each) == alert.Cause, IncidentCause.Jump);
+
     private bool HasOwnRule(Incident incident) =>
         incident.Cause is IncidentCause.MissingValues
-        && profile.Features.First(feature =>
-            feature.Name == _plan.Inputs[incident.Columns[0]].Tensor.Name
-        )
+        && _plan.Inputs[incident.Columns[0]] is var input
+        && profile.Features.First(feature => feature.Name == (input.Matrix ?? input.Tensor.Name))
             is var feature
         && policy.Alerts.Any(rule =>
             rule.Measure is WatchMeasure.MissingDifference && feature.IsMeasuredBy(rule)
@@ -167,8 +170,7 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
 
     private bool Continues(Incident incident, AlertSnapshot alert)
     {
-        var cause = Enum.GetValues<IncidentCause>()
-            .FirstOrDefault(each => NameOf(each) == alert.Cause, IncidentCause.Jump);
+        var cause = CauseOf(alert);
 
         // The features of a stale view show it in different ways.
         if (

@@ -12,17 +12,19 @@ public sealed class InputHistory
     private const int ProbeRows = 512;
 
     private readonly SamplePlan _plan;
+    private readonly DatasetManifest _dataset;
     private readonly DatasetColumn? _time;
     private readonly bool _canProbe;
     private readonly List<DatasetBatch> _batches = [];
 
-    public InputHistory(SamplePlan plan)
+    public InputHistory(SamplePlan plan, DatasetManifest dataset)
     {
         _plan = plan;
-        _time = plan.Dataset.Schema.FirstOrDefault(column =>
-            column.Name == plan.Dataset.Splits.Time && column.Kind is not ColumnKind.Text
+        _dataset = dataset;
+        _time = dataset.Schema.FirstOrDefault(column =>
+            column.Name == dataset.Splits.Time && column.Kind is not ColumnKind.Text
         );
-        var needed = FindModelColumns(plan);
+        var needed = FindModelColumns(plan, dataset);
         _canProbe = needed is not null;
         Columns =
         [
@@ -41,12 +43,9 @@ public sealed class InputHistory
     /// <summary>Lists the rows to read, in order.</summary>
     public IEnumerable<(DatasetShard Shard, long Skip, long Take)> ListRanges()
     {
-        var runs = HistorySample.Choose(
-            _plan.Dataset.Shards.Sum(shard => shard.Rows),
-            Columns.Count
-        );
+        var runs = HistorySample.Choose(_dataset.Shards.Sum(shard => shard.Rows), Columns.Count);
         var first = 0L;
-        foreach (var shard in _plan.Dataset.Shards)
+        foreach (var shard in _dataset.Shards)
         {
             foreach (var run in runs)
             {
@@ -111,11 +110,14 @@ public sealed class InputHistory
             ];
     }
 
-    private static IReadOnlyList<DatasetColumn>? FindModelColumns(SamplePlan plan)
+    private static IReadOnlyList<DatasetColumn>? FindModelColumns(
+        SamplePlan plan,
+        DatasetManifest dataset
+    )
     {
         try
         {
-            var columns = DatasetInputs.Of(plan.Signature, plan.Dataset.Schema).Columns;
+            var columns = DatasetInputs.Of(plan.Signature, dataset.Schema).Columns;
             var isCheap =
                 !plan.Signature.Inputs.Any(input => input.Preprocessed)
                 && columns.All(column =>

@@ -14,6 +14,7 @@ internal sealed class InputSampler(SamplePlan plan, ulong seed)
         Comparer<int>.Create((a, b) => b.CompareTo(a))
     );
     private readonly List<(int Row, float[] Values)> _taken = [];
+    private readonly bool _hasMatrix = plan.Inputs.Any(input => input.Matrix is not null);
     private SplitMix64 _random = new(seed);
 
     /// <param name="imputed">The cells that were missing, by row and column.</param>
@@ -37,8 +38,14 @@ internal sealed class InputSampler(SamplePlan plan, ulong seed)
             _taken.Add((row, values));
         }
 
-        for (var column = 0; _taken.Count > 0 && column < plan.Inputs.Count; column++)
-            Fill(column, call, rows, imputed);
+        if (_taken.Count == 0)
+            return;
+
+        var tensors = _hasMatrix
+            ? [.. call.Inputs.SelectMany(input => PackedInputs.Unpack(plan.Signature, input))]
+            : call.Inputs;
+        for (var column = 0; column < plan.Inputs.Count; column++)
+            Fill(column, tensors, rows, imputed);
     }
 
     public InputSample ToSample() =>
@@ -54,13 +61,13 @@ internal sealed class InputSampler(SamplePlan plan, ulong seed)
 
     private void Fill(
         int column,
-        WatchedCall call,
+        IReadOnlyList<InferenceTensor> tensors,
         int rows,
         HashSet<(int Row, string Column)>? imputed
     )
     {
         var input = plan.Inputs[column];
-        var tensor = call.Inputs.FirstOrDefault(each => each.Name == input.Tensor.Name);
+        var tensor = tensors.FirstOrDefault(each => each.Name == input.Tensor.Name);
         var isReadable =
             tensor is not null
             && TensorElement.Elements(tensor) == rows

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring.FirstTraffic;
 
 namespace OrleansMl.Core.Monitoring.Inputs;
 
@@ -31,4 +32,8 @@ public sealed record InputWatchState
     /// <summary>The start of the first of those windows that had a rejection.</summary>
     [Id(5)]
     public DateTimeOffset? RejectedSince { get; init; }
+
+    /// <summary>Null unless the version's history is learned from its requests.</summary>
+    [Id(6)]
+    public TrafficIntake? Intake { get; init; }
 }

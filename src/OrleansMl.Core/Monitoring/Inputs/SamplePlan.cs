@@ -1,14 +1,16 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Monitoring.Inputs;
 
 /// <summary>The inputs of a version that are checked for incidents, and the dataset that shows their history.</summary>
+/// <param name="Dataset">Null if the history is learned from requests.</param>
 /// <param name="Signature">The version's signature, with packed inputs as they are.</param>
 /// <param name="Inputs">One or more inputs.</param>
 public sealed record SamplePlan(
-    DatasetManifest Dataset,
+    DatasetManifest? Dataset,
     ModelSignature Signature,
     IReadOnlyList<SampledInput> Inputs
 )
@@ -19,7 +21,18 @@ public sealed record SamplePlan(
     /// <summary>The most rows that the sample of a window holds.</summary>
     public int MaxRows => Math.Clamp(MaxValues / Inputs.Count, 128, 1_024);
 
-    public bool Covers(string? input) => Inputs.Any(each => each.Tensor.Name == input);
+    /// <summary>Is equal for plans whose rows mean the same.</summary>
+    public string Layout =>
+        string.Join(
+            '\n',
+            Inputs.Select(input =>
+                $"{input.Tensor.Name} {input.Column.Kind} {input.Sampled.IsOpaque}"
+            )
+        );
+
+    /// <summary>Whether a sampled row is all that the model needs.</summary>
+    internal bool CoversAllInputs =>
+        PackedInputs.Expand(Signature).Inputs.Count(input => !input.Optional) == Inputs.Count;
 
     /// <summary>Returns null if no input has a history.</summary>
     /// <param name="expanded">The signature with a tensor for each packed column.</param>

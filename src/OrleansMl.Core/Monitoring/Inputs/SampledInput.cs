@@ -11,7 +11,8 @@ public sealed class SampledInput
 {
     private const int MaxIntegerValues = 50;
 
-    private readonly FeatureProfile _feature;
+    // Null without reference rows, in which case categories are hashed.
+    private readonly FeatureProfile? _feature;
     private readonly ModelInput _input;
 
     private SampledInput(FeatureProfile feature, TensorSignature tensor, DatasetColumn column)
@@ -27,6 +28,50 @@ public sealed class SampledInput
         Sampled = (feature with { IsCategory = isText, Column = column.Name }).ToSampled(isOpaque);
     }
 
+    private SampledInput(TensorSignature tensor)
+    {
+        _input = new ModelInput(tensor);
+        var name = tensor.Column ?? tensor.Name;
+        var isText = tensor.Datatype == TensorDatatypes.Bytes;
+        var isDate = tensor.Kind is ColumnKind.Date;
+        Column = new()
+        {
+            Name = name,
+            Kind =
+                isText ? ColumnKind.Text
+                : isDate ? ColumnKind.Date
+                : ColumnKind.Number,
+        };
+
+        var isOpaque =
+            isDate
+            || (
+                !isText
+                && (tensor.Values.Count > MaxIntegerValues || ColumnNameHints.IsIdentifier(name))
+            );
+        var categories =
+            tensor.Values.Count > 0
+                ? tensor.Values
+                : Enumerable
+                    .Range(1, ProfileBuilder.MaxCategories)
+                    .Select(rank => FormattableString.Invariant($"category {rank}"));
+        Sampled = new(name)
+        {
+            IsOpaque = isOpaque,
+            Categories =
+                isText && !isOpaque ? [.. categories.Take(ProfileBuilder.MaxCategories)] : [],
+        };
+    }
+
+    /// <summary>The input without column names of which this is a column; null for other inputs.</summary>
+    public string? Matrix { get; private init; }
+
+    /// <summary>The training data's statistics, for an input without reference rows; otherwise null.</summary>
+    public ColumnStatistics? Summary { get; private init; }
+
+    /// <summary>The distribution of a number in <see cref="Summary"/>.</summary>
+    internal IReadOnlyList<QuantilePoint> Quantiles { get; private init; } = [];
+
     public TensorSignature Tensor => _input.Signature;
 
     public DatasetColumn Column { get; }
@@ -40,25 +85,35 @@ public sealed class SampledInput
         DatasetColumn column
     )
     {
-        var isSingle =
-            tensor is { Optional: false, Preprocessed: false, Shape: [_] or [_, 1] }
-            && column.Kind
-                is not (
-                    ColumnKind.Image
-                    or ColumnKind.ImageFile
-                    or ColumnKind.Vector
-                    or ColumnKind.Tensor
-                );
         var isReadable =
             column.Kind is not ColumnKind.Text || tensor.Datatype == TensorDatatypes.Bytes;
-        return isSingle && isReadable ? new(feature, tensor, column) : null;
+        return IsSingle(tensor, column.Kind) && isReadable ? new(feature, tensor, column) : null;
+    }
+
+    /// <summary>Returns an input whose history is learned from requests; null unless it takes one value per row.</summary>
+    internal static SampledInput? OfTraffic(
+        TensorSignature tensor,
+        string? matrix,
+        (DatasetColumn Column, ColumnStatistics Statistics)? training
+    )
+    {
+        if (!IsSingle(tensor, tensor.Kind))
+            return null;
+        if (training is not var (column, statistics))
+            return new(tensor) { Matrix = matrix };
+
+        return new(tensor)
+        {
+            Summary = ProfileBuilder.SpelledFor(tensor, column, statistics),
+            Quantiles = ProfileBuilder.Points(column, statistics),
+        };
     }
 
     /// <summary>Encodes a category as the model receives it.</summary>
     internal float Encode(string? category) =>
         string.IsNullOrEmpty(category) ? float.NaN
         : Sampled.IsOpaque ? 0
-        : _feature.CodeOf(category);
+        : _feature?.CodeOf(category) ?? CategoryHash.Of(category);
 
     internal float Encode(double number) =>
         Sampled.IsOpaque && !double.IsNaN(number)
@@ -77,4 +132,14 @@ public sealed class SampledInput
         }
         return Encode(values.NumberAt(row));
     }
+
+    private static bool IsSingle(TensorSignature tensor, ColumnKind? kind) =>
+        tensor is { Optional: false, Preprocessed: false, Shape: [_] or [_, 1] }
+        && kind
+            is not (
+                ColumnKind.Image
+                or ColumnKind.ImageFile
+                or ColumnKind.Vector
+                or ColumnKind.Tensor
+            );
 }
