@@ -20,6 +20,7 @@ using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Reporting;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Tracking;
@@ -115,6 +116,7 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<Core.Labeling.Manual.ILabelLog, Labeling.SqlLabelLog>();
         services.AddSingleton<IQualityStore, SqlQualityStore>();
         services.AddSingleton<IOutcomeRowStore, SqlOutcomeRowStore>();
+        services.AddSingleton<ILoopHistory, SqlLoopHistory>();
         services.AddSingleton<IPredictionSamples, SqlPredictionSamples>();
         services.AddSingleton<Blocks.IRowMigration, Serving.Predictions.PredictionMigration>();
         services.AddSingleton<IHistoryStore, SqlHistoryStore>();

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
@@ -60,7 +61,7 @@ internal static class ModelWatchCommands
                 ("feature", f => f.Output ? $"{f.Name} (output)" : f.Name),
                 ("values", f => $"{f.Count}"),
                 ("missing", f => $"{f.Missing}"),
-                ("mean", f => f.Mean is { } mean ? TextFormat.Number(mean) : ""),
+                ("mean", Mean),
                 ("psi", f => Measure(f, WatchMeasure.Psi)),
                 ("js", f => Measure(f, WatchMeasure.JensenShannon)),
                 ("l-inf", f => Measure(f, WatchMeasure.LInfinity))
@@ -195,6 +196,11 @@ internal static class ModelWatchCommands
         alert is { ClearedAt: not null, Reason: null }
             ? $"{alert.Value:0.####} (when cleared)"
             : $"{alert.Value:0.####}";
+
+    private static string Mean(FeatureReport feature) =>
+        feature.Mean is not { } mean ? ""
+        : feature.IsDate ? TextFormat.Time(new DateTimeOffset(DatasetDates.ToDate((long)mean)))
+        : TextFormat.Number(mean);
 
     private static string Measure(FeatureReport feature, WatchMeasure measure) =>
         feature.Measures.TryGetValue(measure, out var value) ? $"{value:0.0000}" : "";

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Work;
 
@@ -30,6 +31,18 @@ internal static class RetrainCommand
             "--status",
             "Print what the last cycle did and what the next one waits for, and start none."
         );
+        var report = command.Option<bool>(
+            "--report",
+            "Print a period's cycles and held rows, and its loss and cost against the rule, the first version and a constant."
+        );
+        var since = command.Option<string?>(
+            "--since",
+            "With --report: the period's beginning, such as 2026-03-01, in UTC unless it has an offset. By default, all predictions count."
+        );
+        var until = command.Option<string?>(
+            "--until",
+            "With --report: the period's end, which is excluded. The default is now."
+        );
         var accept = command.Option<bool>(
             "--accept",
             "Learn the rows of the last incident that were held back, because their change is real. For a recommender, resume the updates after a rollback."
@@ -42,16 +55,24 @@ internal static class RetrainCommand
         command.Examples(
             "oml model retrain parcels-late --continuous",
             "oml model retrain clicks --continuous --key impression --keep user --default-outcome no --wait 1h",
-            "oml model retrain parcels-late --follow"
+            "oml model retrain parcels-late --follow",
+            "oml model retrain parcels-late --report --since 2026-03-01 --until 2026-04-01"
         );
         command.Validates(result =>
         {
-            if (new[] { continuous, stop, status, accept }.Count(result.GetValue) > 1)
+            if (new[] { continuous, stop, status, report, accept }.Count(result.GetValue) > 1)
                 result.AddError(
-                    "specify at most one of --continuous, --stop, --status and --accept."
+                    "specify at most one of --continuous, --stop, --status, --report and --accept."
                 );
             else if (result.GetValue(follow) && (result.GetValue(stop) || result.GetValue(status)))
                 result.AddError("--follow waits for a cycle, but --stop and --status start none.");
+            else if (result.GetValue(follow) && result.GetValue(report))
+                result.AddError("--follow waits for a cycle, but --report starts none.");
+            else if (
+                !result.GetValue(report)
+                && (result.GetValue(since) ?? result.GetValue(until)) is not null
+            )
+                result.AddError("--since and --until choose the period of --report.");
             else if (!result.GetValue(continuous) && settings.FindGiven(result) is { } setting)
                 result.AddError(
                     $"{setting} is a setting of continuous training, so it needs --continuous."
@@ -62,6 +83,19 @@ internal static class RetrainCommand
         {
             var name = session.Get(model);
             var models = session.Client.Models;
+            if (session.Get(report))
+            {
+                var period = await models.GetRetrainingReportAsync(
+                    name,
+                    session.GetTime(since, DateTimeStyles.AssumeUniversal)
+                        ?? DateTimeOffset.UnixEpoch,
+                    session.GetTime(until, DateTimeStyles.AssumeUniversal),
+                    session.Stopping
+                );
+                session.Result(period, () => RetrainingReportText.Show(session, period));
+                return ExitCodes.Done;
+            }
+
             var current = await (
                 session.Get(continuous) ? StartAsync(session, name, settings)
                 : session.Get(stop) ? models.StopRetrainingAsync(name, session.Stopping)

@@ -11,6 +11,24 @@ public sealed partial class ModelsClient
         CancellationToken cancellationToken = default
     ) => Path(model).Add("retraining").GetAsync<RetrainingStatus>(cancellationToken);
 
+    /// <summary>Gets a period's cycles and held rows, and its loss and cost against the rule, the first version and a constant.</summary>
+    /// <param name="model">The model's name.</param>
+    /// <param name="since">The period's beginning.</param>
+    /// <param name="until">Its end, which is excluded; null for now.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public Task<RetrainingReport> GetRetrainingReportAsync(
+        string model,
+        DateTimeOffset since,
+        DateTimeOffset? until = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path(model)
+            .Add("retraining", "report")
+            .With("since", since.ToString("O"))
+            .With("until", until?.ToString("O"))
+            .GetAsync<RetrainingReport>(cancellationToken);
+
     /// <summary>Turns continuous training on, or changes its settings. The model then learns from its reported outcomes.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public Task<RetrainingStatus> StartRetrainingAsync(

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Serving.Backtests;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports.Rendering;
+using OrleansMl.Core.Retraining.Reporting;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Backtests;
@@ -74,8 +75,6 @@ public static class BacktestReport
 
     internal static string NameOf(string metric) => metric == "rmse" ? "RMSE" : "log loss";
 
-    internal static string Format(double value) => ((ReportCell)value).ToString();
-
     private static IEnumerable<(
         string Name,
         string Title,
@@ -84,7 +83,7 @@ public static class BacktestReport
     {
         yield return ("loss", NameOf(result.Metric), period => period.Loss);
         if (result.Total.Cost is not null)
-            yield return ("cost", "cost per row", period => period.Cost);
+            yield return ("cost", ScoreText.CostPerRow, period => period.Cost);
     }
 
     private static ReportTable Tabulate(

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving.Backtests;
+using OrleansMl.Core.Retraining.Reporting;
 using OrleansMl.Updates.Numbers;
-using static System.FormattableString;
 
 namespace OrleansMl.Core.Backtests;
 
@@ -28,7 +28,9 @@ public static class BacktestVerdict
             (_, 0) => "The model beats a constant, and updating it makes no clear difference.",
             _ => "Continuous training pays.",
         };
-        var cost = result.Total.Cost is { } costs ? $" {Describe("cost per row", costs)}" : "";
+        var cost = result.Total.Cost is { } costs
+            ? $" {Describe(ScoreText.CostPerRow, costs)}"
+            : "";
         return $"{conclusion} {Describe(BacktestReport.NameOf(result.Metric), loss)}{cost}";
     }
 
@@ -67,16 +69,8 @@ public static class BacktestVerdict
         var others = scores.Retrained is { } retrained
             ? $"{constant}, {never}, and {Relate(retrained)} retraining from scratch"
             : $"{constant}, and {never}";
-        return $"The served {metric} of {BacktestReport.Format(scores.Served)} is {others}.";
+        return $"The served {metric} of {ScoreText.Format(scores.Served)} is {others}.";
 
-        string Relate(double other) =>
-            (scores.Served / other - 1) switch
-            {
-                double.NaN or (> -0.0005 and < 0.0005) => "equal to",
-                double.PositiveInfinity => "above",
-                var change => Invariant(
-                    $"{100 * Math.Abs(change):#,0.0}% {(change < 0 ? "below" : "above")}"
-                ),
-            };
+        string Relate(double other) => ScoreText.Relate(scores.Served, other);
     }
 }

@@ -45,7 +45,7 @@ internal sealed class ReplayReport(
             version,
             label,
             interval is var (lower, upper) ? lower <= label && label <= upper : null,
-            scorer.Score(ReplayScorer.Calibrate(served, calibration), truth),
+            scorer.Score(ProbabilityScaling.Apply(served, calibration), truth),
             scorer.Score(constant, truth),
             scorer.Score(first, truth),
             scorer.Score(retrained, truth)
@@ -185,7 +185,7 @@ internal sealed class ReplayReport(
             : period with
             {
                 Loss = Compare(way => scorer.Pool(scored.Average(line => way(line).Loss))),
-                Cost = scorer.HasCosts
+                Cost = scorer.Costs.AreSet
                     ? Compare(way => scored.Average(line => way(line).Cost))
                     : null,
                 MeanLabel = scorer.HasMeans ? scored.Average(line => line.Label) : null,

@@ -120,6 +120,7 @@ public static class WatchMeasures
         {
             Name = profile.Name,
             Output = profile.IsOutput,
+            IsDate = profile.IsDate,
             Count = counts.Count,
             Missing = counts.Missing,
             Mean = isNumber ? mean : null,

@@ -39,6 +39,13 @@ public sealed record Cycle(
             move is { Alias: PromotionPolicy.ChampionAlias, To: not null }
         );
 
+    /// <summary>The promotions of the user's own trainings, newest first. The versions that cycles created are listed until they are deleted.</summary>
+    public IEnumerable<AliasChange> OwnTrainings =>
+        Moves.Where(move =>
+            Snapshot.IsServable(move.To!.Value)
+            && State.Versions.All(each => each.Version != move.To)
+        );
+
     /// <summary>The champion before this one, or null.</summary>
     public int? Previous => Moves.FirstOrDefault()?.From;
 

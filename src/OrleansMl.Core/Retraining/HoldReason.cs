@@ -11,6 +11,10 @@ public sealed record HoldReason(string Cause, string Message)
     /// <summary>The rows were served before the model gained a column. That is no incident.</summary>
     public const string EarlierColumns = "earlier_columns";
 
+    /// <summary>Checks whether a cause puts the label in doubt, as <c>inverted_labels</c> does.</summary>
+    public static bool ConcernsLabel(string? cause) =>
+        cause?.EndsWith("_labels", StringComparison.Ordinal) is true;
+
     /// <summary>Whether sound rows practically never look like this.</summary>
     internal bool IsCertain { get; init; } = true;
 

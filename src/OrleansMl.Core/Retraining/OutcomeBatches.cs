@@ -3,6 +3,7 @@ using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
+using OrleansMl.Core.Retraining.Reporting;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Updates.Values;
 
@@ -25,6 +26,13 @@ public static class OutcomeBatches
         List<ColumnBatch> columns = [];
         foreach (var column in dataset.Schema)
         {
+            if (column.Name == OutcomeColumns.Scores.Name)
+            {
+                schema.Add(column);
+                columns.Add(OutcomeScores.ToColumn(rows));
+                continue;
+            }
+
             List<string?> cells = [.. rows.Select(ReaderOf(column.Name))];
             var isWidened =
                 column.Kind is ColumnKind.Integer

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
+using OrleansMl.Core.Retraining.Reporting;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Retraining;
@@ -23,13 +24,22 @@ public static class OutcomeColumns
     public static DatasetColumn Weight { get; } =
         Create(OutcomeSource.WeightColumn, ColumnKind.Number);
 
+    /// <summary>The losses and costs that reports sum up; see <see cref="RowScores"/>.</summary>
+    public static DatasetColumn Scores { get; } =
+        new()
+        {
+            Name = OutcomeSource.ScoresColumn,
+            Kind = ColumnKind.Vector,
+            Shape = [RowScores.Length],
+        };
+
     /// <summary>The cause for which a row is held back. Only the held dataset has it.</summary>
     public static DatasetColumn Cause { get; } = Create(OutcomeSource.CauseColumn, ColumnKind.Text);
 
     public static bool IsOwn(string name) => OutcomeSource.Columns.Contains(name);
 
     /// <summary>Returns the columns for outcomes that follow some rows: theirs, the kept ones and those of the prediction.</summary>
-    /// <param name="isUpgrading">Whether silos of the previous release may run, which know neither arrivals nor weights.</param>
+    /// <param name="isUpgrading">Whether silos of the previous release may run, which know no arrivals, weights or scores.</param>
     public static IReadOnlyList<DatasetColumn> Of(
         IReadOnlyList<DatasetColumn> earlier,
         RetrainedTask task,
@@ -64,7 +74,7 @@ public static class OutcomeColumns
             Id,
             Row,
             Time,
-            .. isUpgrading ? [] : new[] { KnownAt, Weight },
+            .. isUpgrading ? [] : new[] { KnownAt, Weight, Scores },
         ];
     }
 

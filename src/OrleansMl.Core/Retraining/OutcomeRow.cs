@@ -14,5 +14,8 @@ public sealed record OutcomeRow(LoggedPrediction Prediction, GroundTruth? Truth,
     /// <inheritdoc cref="OutcomeColumns.Weight"/>
     public double Weight { get; init; } = 1;
 
+    /// <summary>Its cell of <see cref="OutcomeColumns.Scores"/>; empty if it was not scored.</summary>
+    public ReadOnlyMemory<float> Scores { get; init; }
+
     public (string Id, long Row) Identity => (Prediction.Id, Prediction.Row);
 }

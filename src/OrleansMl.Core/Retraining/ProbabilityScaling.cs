@@ -13,6 +13,16 @@ internal static class ProbabilityScaling
     // Keeps the parameters finite if the rows are separable.
     private const double Penalty = 2;
 
+    /// <summary>Returns a prediction with the probabilities that an application's predictor would return.</summary>
+    public static PredictedValue Apply(PredictedValue value, Calibration? calibration)
+    {
+        if (calibration?.Offsets is null || value.Probabilities is not { } classes)
+            return value;
+
+        var calibrated = calibration.Apply([.. classes.Keys], [.. classes.Values]);
+        return value with { Probabilities = classes.Keys.Zip(calibrated).ToDictionary() };
+    }
+
     /// <summary>Minimizes the log loss by Newton steps on one parameter at a time.</summary>
     /// <param name="start">The parameters toward which the penalty pulls.</param>
     public static Calibration Fit(

@@ -24,6 +24,17 @@ internal static class RetrainingEndpoints
             .WithName("getModelRetraining")
             .WithSummary("Show what a model's continuous training did last, and what it waits for");
         retraining
+            .MapGet("/{model}/retraining/report", GetReportAsync)
+            .WithName("getModelRetrainingReport")
+            .WithSummary(
+                "Report a period's cycles and held rows, and its loss and cost against the baselines"
+            )
+            .TakesQuery(
+                "since",
+                "The period's beginning (ISO 8601); by default, all predictions count."
+            )
+            .TakesQuery("until", "Its end, which is excluded (ISO 8601); default now.");
+        retraining
             .MapPut("/{model}/retraining", StartAsync)
             .Needs(OperationAccess.ControlRetraining)
             .Audited("model.retraining.start", "model", "model")
@@ -49,6 +60,16 @@ internal static class RetrainingEndpoints
     {
         var grain = await context.OfModelAsync<IModelRetrainingGrain>(model);
         return await grain.GetAsync(context.RequestAborted);
+    }
+
+    private static async Task<RetrainingReport> GetReportAsync(string model, HttpContext context)
+    {
+        var grain = await context.OfModelAsync<IModelRetrainingGrain>(model);
+        return await grain.GetReportAsync(
+            QueryReading.Time(context.Request, "since") ?? DateTimeOffset.UnixEpoch,
+            QueryReading.Time(context.Request, "until"),
+            context.RequestAborted
+        );
     }
 
     private static async Task<RetrainingStatus> StartAsync(

@@ -2,19 +2,28 @@ using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Retraining;
+using OrleansMl.Services.Retraining.Reporting;
 
 namespace OrleansMl.Grains.Retraining;
 
 /// <summary>Makes the changes of a model's continuous training one at a time. The serving policy, the flow and the database hold its state.</summary>
 [GrainType("model-retraining")]
-internal sealed class ModelRetrainingGrain(RetrainingSwitch changes, RetrainingStatuses statuses)
-    : Grain,
-        IModelRetrainingGrain
+internal sealed class ModelRetrainingGrain(
+    RetrainingSwitch changes,
+    RetrainingStatuses statuses,
+    RetrainingReports reports
+) : Grain, IModelRetrainingGrain
 {
     private string Model => this.GetPrimaryKeyString();
 
     public Task<RetrainingStatus> GetAsync(CancellationToken cancellationToken) =>
         statuses.GetAsync(Model, run: null, cancellationToken);
+
+    public Task<RetrainingReport> GetReportAsync(
+        DateTimeOffset since,
+        DateTimeOffset? until,
+        CancellationToken cancellationToken
+    ) => reports.GetAsync(Model, since, until, cancellationToken);
 
     public async Task<RetrainingStatus> StartAsync(
         RetrainingPolicy policy,

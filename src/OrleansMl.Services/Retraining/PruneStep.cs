@@ -4,6 +4,7 @@ using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Flows;
+using OrleansMl.Services.Retraining.Reporting;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -13,6 +14,7 @@ internal sealed class PruneStep(
     IOutcomeRowStore store,
     Lazy<IDeletions> deletions,
     OutcomeDatasets datasets,
+    LoopEvents events,
     TimeProvider time
 ) : RetrainingStep<PruneDocument>(time)
 {
@@ -40,12 +42,15 @@ internal sealed class PruneStep(
             model.History.FirstOrDefault(move => move.Alias == Cycles.Champion)?.From,
             known.Progress.Champion == champion.Id.Version ? known.Progress.Basis : null,
         ];
+        List<CycleVersion> pruned =
+        [
+            .. known.Versions.SkipLast(document.Keep).Where(each => !needed.Contains(each.Version)),
+        ];
+        if (!TopicTask.AppliesTo(champion))
+            await events.ArchiveAsync(model, pruned, stop);
+
         List<int> deleted = [];
-        foreach (
-            var old in known
-                .Versions.SkipLast(document.Keep)
-                .Where(each => !needed.Contains(each.Version))
-        )
+        foreach (var old in pruned)
         {
             if (
                 !await TryPurgeAsync(

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Retraining.Races;
@@ -38,7 +39,8 @@ internal sealed class RaceScoring(
                 first,
                 race.ChooseSample(sound),
                 sound,
-                screened,
+                screened.Schema,
+                screened.SelectSound(),
                 cancellationToken
             )
             : null;
@@ -49,13 +51,20 @@ internal sealed class RaceScoring(
     }
 
     /// <summary>Returns the first version; null if it was deleted, or if an erasure has or may have affected it.</summary>
+    public Task<ModelVersionSnapshot?> FindFirstAsync(
+        Cycle cycle,
+        CancellationToken cancellationToken
+    ) => FindFirstAsync(cycle, new Race(cycle).State.First, cancellationToken);
+
+    /// <summary>Returns one of the user's own trainings, under the same conditions.</summary>
     public async Task<ModelVersionSnapshot?> FindFirstAsync(
         Cycle cycle,
+        int? training,
         CancellationToken cancellationToken
     )
     {
         if (
-            new Race(cycle).State.First is not { } number
+            training is not { } number
             || await FindAsync(new(cycle.Model, number)) is not { Lineage.Dataset: { } rows } first
             || await datasets.FindAsync(rows.Name, rows.Version, cancellationToken) is null
         )
@@ -75,23 +84,26 @@ internal sealed class RaceScoring(
             grains.GetGrain<IModelGrain>(id.Name).GetVersionAsync(id.Version, cancellationToken);
     }
 
-    private async Task<Dictionary<int, PredictedValue>?> PredictAsync(
+    /// <summary>Returns a first version's predictions of some outcomes, by their positions; null if it cannot read them.</summary>
+    /// <param name="batch">The outcomes as rows.</param>
+    public async Task<Dictionary<int, PredictedValue>?> PredictAsync(
         ModelVersionSnapshot first,
         int[] sample,
-        List<OutcomeRow> sound,
-        ScreenedOutcomes screened,
+        IReadOnlyList<OutcomeRow> outcomes,
+        IReadOnlyList<DatasetColumn> schema,
+        DatasetBatch batch,
         CancellationToken cancellationToken
     )
     {
-        var own = sample.ToLookup(row => sound[row].Prediction.Version == first.Id.Version);
-        var predictions = own[true].ToDictionary(row => row, row => sound[row].Prediction.Value);
+        var own = sample.ToLookup(row => outcomes[row].Prediction.Version == first.Id.Version);
+        var predictions = own[true].ToDictionary(row => row, row => outcomes[row].Prediction.Value);
         try
         {
             foreach (
                 var (row, value) in await scoring.PredictAsync(
                     first,
-                    screened.Schema,
-                    screened.SelectSound(),
+                    schema,
+                    batch,
                     [.. own[false]],
                     cancellationToken
                 )

@@ -108,7 +108,7 @@ internal sealed class RetrainingStatuses(
         string?[] sentences =
         [
             last,
-            DescribeHeld(state, last),
+            DescribeHeld(status, state, last),
             state.Collecting.SilenceAlert?.Message,
             race?.Describe(),
             DescribeProposal(snapshot, last),
@@ -199,10 +199,22 @@ internal sealed class RetrainingStatuses(
     }
 
     // A cycle with nothing to do must not hide what an earlier one has left open.
-    private static string? DescribeHeld(RetrainingState state, string last) =>
-        state.HeldAlert is { } alert && !last.Contains(HeldRows.Finding, StringComparison.Ordinal)
-            ? $"An earlier cycle held back {Plurals.Count((long)alert.Value, "row")} ({AlertText.DescribeCause(alert)})."
-            : null;
+    private static string? DescribeHeld(RetrainingStatus status, RetrainingState state, string last)
+    {
+        var incident =
+            state.HeldAlert is { } alert
+            && !last.Contains(HeldRows.Finding, StringComparison.Ordinal)
+                ? $"An earlier cycle held back {Plurals.Count((long)alert.Value, "row")} ({AlertText.DescribeCause(alert)})."
+                : null;
+
+        // The alert ends with its incident, but the rows stay held.
+        return status.HeldRows > 0
+            ? Join([
+                incident,
+                $"{Plurals.Count(status.HeldRows, "row is", "rows are")} held in the dataset '{status.HeldDataset}'.",
+            ])
+            : incident;
+    }
 
     private static string? DescribeWaiting(RetrainingStatus status) =>
         status.WaitingOutcomes > 0

@@ -4,6 +4,7 @@ using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
+using OrleansMl.Core.Retraining.Reporting;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -123,7 +124,7 @@ internal sealed class RowCorrections(Cycles cycles, OutcomeDatasets datasets)
                         RowId.TextOf(schema[place], kept.Columns[place], row)
                         != RowId.TextOf(schema[place], corrected.Columns[place], row)
                     );
-            return corrected;
+            return OutcomeScores.Correct(corrected, schema, repeated);
         }
     }
 

@@ -24,7 +24,9 @@ internal sealed class UpdateStep(
     IClusterUpgrade? upgrade = null
 ) : CycleStep<CycleStepDocument>(cycles, time)
 {
-    private const string BasisSuffix = "-basis";
+    /// <summary>Ends the run of a version that an update starts from, and that is never judged.</summary>
+    public const string BasisSuffix = "-basis";
+
     private const string ConstantSuffix = "-constant";
     private const string CopySuffix = "-copy";
 

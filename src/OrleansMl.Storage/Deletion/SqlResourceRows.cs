@@ -200,7 +200,16 @@ internal sealed class SqlResourceRows(Database database, ITrackingRetention trac
         await RunAsync(
             new(DeletionKinds.Model, model),
             [
-                .. DeleteFrom([.. OutcomeTables, Sums, Retraining], "model = @name"),
+                .. DeleteFrom(
+                    [
+                        .. OutcomeTables,
+                        Sums,
+                        Retraining,
+                        "oml_retraining_event",
+                        "oml_expired_predictions",
+                    ],
+                    "model = @name"
+                ),
                 .. DeleteHistory($"{(int)HistoryScope.Model}, {(int)HistoryScope.Inputs}"),
             ],
             cancellationToken

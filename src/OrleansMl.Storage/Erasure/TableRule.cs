@@ -41,6 +41,11 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
             "oml_feedback" => new("model") { DeletesRows = true },
             "oml_retraining" => new("model", "state") { Fields = JsonEraser.ProseFields },
             "oml_quality_window" or "oml_quality_experiment" or "oml_quality_sums" => new("model"),
+            // Their numbers are times and counts, but could equal an erased number.
+            "oml_retraining_event" or "oml_expired_predictions" => new("model")
+            {
+                Searched = "model",
+            },
             "oml_metric_point" => new("run"),
             "oml_label_log" => new("labeling", "notes"),
             "oml_experiment" => new("name", "tags"),

@@ -37,6 +37,7 @@ from .privacy_budget import PrivacyBudget
 from .quantization import Quantization
 from .report import Report
 from .retraining import Retraining
+from .retraining_report import RetrainingReport
 from .run import Run
 from .screening import Screening
 from .search import Search
@@ -96,6 +97,7 @@ report_outcomes = _default.report_outcomes
 get_quality = _default.get_quality
 retrain = _default.retrain
 get_retraining = _default.get_retraining
+get_retraining_report = _default.get_retraining_report
 stop_retraining = _default.stop_retraining
 backtest = _default.backtest
 get_model = _default.get_model
@@ -154,6 +156,7 @@ __all__ = [
     "RateLimitError",
     "Report",
     "Retraining",
+    "RetrainingReport",
     "Run",
     "S3Prefix",
     "Screening",
@@ -194,6 +197,7 @@ __all__ = [
     "get_model",
     "get_quality",
     "get_retraining",
+    "get_retraining_report",
     "get_run",
     "get_task",
     "import_bundle",

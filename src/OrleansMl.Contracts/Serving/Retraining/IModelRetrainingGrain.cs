@@ -1,3 +1,4 @@
+using Orleans.Concurrency;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Retraining;
@@ -13,6 +14,23 @@ public interface IModelRetrainingGrain : IGrainWithStringKey
     [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("Get")]
     Task<RetrainingStatus> GetAsync(CancellationToken cancellationToken);
+
+    /// <summary>Returns what the model was worth in a period, also if continuous training has been turned off since.</summary>
+    /// <param name="since">The period's beginning.</param>
+    /// <param name="until">Its end, which is excluded; null for now.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="InvalidInputException">The period is reversed, or the model is a recommender.</exception>
+    /// <exception cref="ConflictException">Continuous training was never on.</exception>
+    /// <exception cref="NotFoundException">No such model.</exception>
+    [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
+    [AlwaysInterleave]
+    [ResponseTimeout("00:05:00")]
+    [Alias("GetReport")]
+    Task<RetrainingReport> GetReportAsync(
+        DateTimeOffset since,
+        DateTimeOffset? until,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>
     /// Turns continuous training on, or changes its settings, and then starts a cycle. An existing flow is kept. Repeating the call

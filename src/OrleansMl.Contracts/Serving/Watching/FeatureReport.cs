@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>The statistics of an input or output in live requests, compared with the reference data.</summary>
@@ -47,4 +49,9 @@ public sealed record FeatureReport
     /// </summary>
     [Id(9)]
     public IReadOnlyList<HistogramBin> Histogram { get; init; } = [];
+
+    /// <summary>Whether the values are dates. The statistics are then microseconds, counted from 1970.</summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDate { get; init; }
 }

@@ -12,12 +12,22 @@ public static class OutcomeSource
     public const string TimeColumn = "predicted_at";
     public const string KnownAtColumn = "outcome_known_at";
     public const string WeightColumn = "outcome_weight";
+    public const string ScoresColumn = "outcome_scores";
     public const string CauseColumn = "held_cause";
 
     private const string Prefix = DatasetSources.Outcomes;
 
     public static IReadOnlyList<string> Columns { get; } =
-    [IdColumn, RowColumn, TimeColumn, KnownAtColumn, WeightColumn, CauseColumn, RetrainingPolicy.RuleColumn];
+    [
+        IdColumn,
+        RowColumn,
+        TimeColumn,
+        KnownAtColumn,
+        WeightColumn,
+        ScoresColumn,
+        CauseColumn,
+        RetrainingPolicy.RuleColumn,
+    ];
 
     /// <summary>Returns the source of each version of a model's datasets.</summary>
     public static string Of(string model) => Prefix + model;

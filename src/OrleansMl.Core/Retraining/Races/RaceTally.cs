@@ -5,7 +5,8 @@ namespace OrleansMl.Core.Retraining.Races;
 /// <summary>The discounted, weighted losses of the served predictions and of one rival, on the same outcomes.</summary>
 public sealed record RaceTally
 {
-    private const int MinRows = 50;
+    /// <summary>Fewer rows say nothing.</summary>
+    public const int MinRows = 50;
 
     // The test is repeated in every cycle, so it is stricter than a promotion's.
     private const double StandardErrors = 3;
@@ -34,6 +35,12 @@ public sealed record RaceTally
 
     /// <summary>Whether the rival was also better on the rows that were added last.</summary>
     public bool IsStillBehind { get; init; }
+
+    /// <summary>Like <see cref="IsLost"/>, for a tally of costs.</summary>
+    public bool IsCostlier() =>
+        Rows >= MinRows && Served > ClearRatio * Rival && IsSignificantlyWorse;
+
+    private bool IsSignificantlyWorse => Served - Rival > StandardErrors * Math.Sqrt(Squares);
 
     /// <param name="rows">Oldest first.</param>
     /// <param name="discount">The factor by which each row lowers the weight of all earlier ones.</param>
@@ -80,7 +87,7 @@ public sealed record RaceTally
     public bool IsLost(RaceLoss loss) =>
         FindLosses(loss) is var (served, rival)
         && served > ClearRatio * rival
-        && Served - Rival > StandardErrors * Math.Sqrt(Squares)
+        && IsSignificantlyWorse
         && (
             loss.Metric != CommonMetrics.LogLoss
             || (served - rival) * RecentRows > MinLogLikelihoodRatio

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Datasets.Outcomes;
 using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets.Export;
@@ -10,13 +11,29 @@ namespace OrleansMl.Data.Datasets.Export;
 internal sealed class ExportSelection
 {
     private readonly IReadOnlyList<DatasetColumn> _stored;
+    private readonly int[] _places;
     private readonly byte? _split;
 
     /// <exception cref="InvalidInputException">The options do not fit the dataset.</exception>
     public ExportSelection(DatasetManifest dataset, DatasetExportOptions options)
     {
+        _stored = dataset.Schema;
+
+        // A row's losses reveal its label, and whoever imported the file would train on them.
+        if (OutcomeSource.FindColumns(dataset).Count > 0)
+            dataset = dataset with
+            {
+                Schema = [.. _stored.Where(column => column.Name != OutcomeSource.ScoresColumn)],
+            };
         Schema = dataset.Schema;
-        _stored = Schema;
+        var exported = Schema.Select(column => column.Name).ToHashSet();
+        _places =
+        [
+            .. _stored
+                .Index()
+                .Where(each => exported.Contains(each.Item.Name))
+                .Select(each => each.Index),
+        ];
         _split = options.Split is { } name ? FindSplit(dataset, name) : null;
 
         var names =
@@ -41,11 +58,12 @@ internal sealed class ExportSelection
     {
         if (_split is { } split)
             batch = BatchRows.Where(batch, _stored, row => batch.Splits[row] == split);
-        if (Schema.Count == _stored.Count)
-            return (batch.Rows, batch.Columns);
+        var columns = Array.ConvertAll(_places, place => batch.Columns[place]);
+        if (Schema.Count == columns.Length)
+            return (batch.Rows, columns);
 
         var names = Array.ConvertAll(batch.Splits, string? (each) => DatasetSplits.Names[each]);
-        return (batch.Rows, [.. batch.Columns, new ColumnBatch { Texts = names }]);
+        return (batch.Rows, [.. columns, new ColumnBatch { Texts = names }]);
     }
 
     /// <summary>Checks that CSV can hold every column, and returns the names in the header.</summary>

@@ -108,6 +108,7 @@ internal sealed class PredictionSession
                 {
                     var (rows, next, isLast) = await session.ReadPageAsync(filter, cursor);
                     rows.ForEach(change);
+                    ExpiredPredictions.Add(session.Sql, model, rows.Where(row => row.IsDeleted));
                     return (rows.Count, next, !isLast);
                 },
                 cancellationToken

@@ -2,15 +2,16 @@ import math
 import re
 import time
 from collections.abc import Sequence
-from datetime import timedelta
+from datetime import date, timedelta
 from numbers import Real
 from typing import Literal
 
 from .. import _kept_columns, _references
-from .._bodies import given, json_body, listed
+from .._bodies import given, json_body, listed, plain_time
 from .._transport import Json, api, new_id
 from ..errors import InvalidInputError
 from ..retraining import Retraining
+from ..retraining_report import RetrainingReport
 from .models import Model, model_id
 from .tasks import TaskCalls
 
@@ -81,6 +82,18 @@ class RetrainingCalls(TaskCalls):
     def get_retraining(self, model: Model) -> Retraining:
         """Returns what a model's continuous training did last, and what it waits for."""
         return Retraining(self._transport.get(api("models", _name_of(model), "retraining")))
+
+    def get_retraining_report(
+        self, model: Model, since: str | date | None = None, until: str | date | None = None
+    ) -> RetrainingReport:
+        """Returns what a model was worth in a period, as `oml model retrain --report` does.
+
+        Rows belong to the period of their prediction, and `until` is excluded. A time without a zone is in UTC. By
+        default, all predictions so far count.
+        """
+        times = given(since=since, until=until)
+        period = {key: value if isinstance(value, str) else plain_time(value) for key, value in times.items()}
+        return RetrainingReport(self._transport.get(api("models", _name_of(model), "retraining", "report"), **period))
 
     def stop_retraining(self, model: Model) -> Retraining:
         """Turns continuous training off. Its rows, versions and settings stay."""

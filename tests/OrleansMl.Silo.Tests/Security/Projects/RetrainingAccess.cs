@@ -7,6 +7,8 @@ internal static class RetrainingAccess
         reader trainer operator admin | own
         GET /api/v1/models/{model}/retraining
         IModelRetrainingGrain.GetAsync
+        GET /api/v1/models/{model}/retraining/report
+        IModelRetrainingGrain.GetReportAsync
 
         operator admin | own
         DELETE /api/v1/models/{model}/retraining

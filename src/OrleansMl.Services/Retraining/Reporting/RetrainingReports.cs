@@ -1,0 +1,118 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Races;
+using OrleansMl.Core.Retraining.Reporting;
+using OrleansMl.Services.Scoring;
+using static System.FormattableString;
+
+namespace OrleansMl.Services.Retraining.Reporting;
+
+/// <summary>Sums up a period of a model's continuous training from its datasets, its stored predictions and its events.</summary>
+internal sealed class RetrainingReports(
+    IGrainFactory grains,
+    Cycles cycles,
+    IOutcomeRowStore store,
+    OutcomeDatasets datasets,
+    LoopEvents events,
+    ILoopHistory history,
+    TimeProvider time
+)
+{
+    /// <inheritdoc cref="IModelRetrainingGrain.GetReportAsync"/>
+    public async Task<RetrainingReport> GetAsync(
+        string model,
+        DateTimeOffset since,
+        DateTimeOffset? until,
+        CancellationToken cancellationToken
+    )
+    {
+        // Times are stored in whole milliseconds, and the current one belongs to the period.
+        var end = until ?? time.GetUtcNow().AddMilliseconds(1);
+        if (since >= end)
+            throw new InvalidInputException(
+                Invariant(
+                    $"since: expected a time before {(until is null ? "now" : "until")}, {end.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, got {since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC."
+                )
+            );
+
+        var (snapshot, served) = await cycles.FindServedAsync(model, cancellationToken);
+        if (TopicTask.AppliesTo(served))
+            throw new InvalidInputException(
+                $"Model '{model}' is a recommender, which learns from events and has no outcomes to report on. See 'oml model retrain {model} --status' and 'oml model monitoring {model}'."
+            );
+
+        // A loop that was turned off still has its past.
+        var serving = await grains.GetGrain<IModelServingGrain>(model).GetAsync(cancellationToken);
+        if (serving.Policy.Retraining is null)
+            throw Cycles.CreateOffError(model);
+
+        var loss = new RaceLoss(RetrainedTask.Of(served));
+        var state = await store.GetStateAsync(model, cancellationToken);
+        var counts = await events.CountAsync(snapshot, state, since, end, cancellationToken);
+        var outcomes = await ReadOutcomesAsync(model, since, end, cancellationToken);
+        var (all, open, waiting) = await history.CountPredictionsAsync(
+            model,
+            since,
+            end,
+            cancellationToken
+        );
+        var report = outcomes.ApplyTo(
+            new()
+            {
+                Model = model,
+                Since = since,
+                Until = end,
+                Verdict = "",
+                Metric = loss.Metric.Name,
+                Cycles = Count(LoopEventKind.Cycle) + Count(LoopEventKind.FailedCycle),
+                FailedCycles = Count(LoopEventKind.FailedCycle),
+                Promotions = Count(LoopEventKind.Promotion),
+                Rejections = Count(LoopEventKind.Rejection),
+                Rollbacks = Count(LoopEventKind.Rollback),
+                OpenPredictions = open,
+                WaitingOutcomes = waiting,
+            },
+            loss
+        );
+
+        // Expired predictions are counted by the hour, and earlier releases did not count them.
+        report = report with { Predictions = Math.Max(all, report.Outcomes + open) };
+        return report with { Verdict = ReportVerdict.Of(report) };
+
+        long Count(LoopEventKind kind) => counts.GetValueOrDefault(kind);
+    }
+
+    private async Task<PeriodOutcomes> ReadOutcomesAsync(
+        string model,
+        DateTimeOffset since,
+        DateTimeOffset until,
+        CancellationToken cancellationToken
+    )
+    {
+        var outcomes = new PeriodOutcomes(since, until);
+        var found = await Task.WhenAll(
+            datasets.FindAsync(RetrainingNames.Dataset(model), version: null, cancellationToken),
+            datasets.FindAsync(RetrainingNames.HeldDataset(model), version: null, cancellationToken)
+        );
+        foreach (var dataset in found.Where(each => OutcomeColumns.CountOutcomes(each) > 0))
+        {
+            var columns = PeriodOutcomes.SelectColumns(dataset!);
+            foreach (var shard in dataset!.Shards)
+            {
+                var batches = await datasets.ReadAsync(shard, columns, cancellationToken);
+                await ScoringCalls.OffPoolAsync(
+                    () =>
+                    {
+                        batches.ForEach(batch => outcomes.Add(batch, columns));
+                        return true;
+                    },
+                    cancellationToken
+                );
+            }
+        }
+
+        return outcomes;
+    }
+}
