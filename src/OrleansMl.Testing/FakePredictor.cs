@@ -148,6 +148,48 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
             cancellationToken
         );
 
+    /// <summary>Counts the predictions of a period and their outcomes, and scores none.</summary>
+    public Task<RetrainingReport> GetReportAsync(
+        DateTimeOffset since,
+        DateTimeOffset? until = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        RunAsync(
+            () =>
+            {
+                var end = until ?? TimeProvider.System.GetUtcNow().AddMilliseconds(1);
+                if (since >= end)
+                    throw new InvalidInputException(
+                        $"{nameof(since)}: expected a time before the period's end."
+                    );
+
+                var ids = _ids
+                    .Keys.Where(id =>
+                        PredictionIds.Parse(id, Name).Id.Milliseconds is var at
+                        && at >= since.ToUnixTimeMilliseconds()
+                        && at < end.ToUnixTimeMilliseconds()
+                    )
+                    .ToList();
+                return new RetrainingReport
+                {
+                    Model = Name,
+                    Since = since,
+                    Until = end,
+                    Verdict = "A fake is not scored.",
+                    Metric = "",
+                    Predictions = ids.Count,
+                    Outcomes = ids.Count(id =>
+                        _outcomes.ContainsKey(id)
+                        || _reports.GetValueOrDefault(id) is { Unobservable: false }
+                    ),
+                    OpenPredictions = ids.Count(id =>
+                        !_outcomes.ContainsKey(id) && !_reports.ContainsKey(id)
+                    ),
+                };
+            },
+            cancellationToken
+        );
+
     private string? FindId(object key) =>
         Key is null
             ? throw new InvalidInputException(

@@ -264,6 +264,14 @@ public interface IModelsClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="ModelsClient.GetRetrainingReportAsync"/>
+    Task<RetrainingReport> GetRetrainingReportAsync(
+        string model,
+        DateTimeOffset since,
+        DateTimeOffset? until = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} has no reports.");
+
     /// <inheritdoc cref="ModelsClient.StartRetrainingAsync"/>
     Task<RetrainingStatus> StartRetrainingAsync(
         string model,

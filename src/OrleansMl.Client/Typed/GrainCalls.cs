@@ -273,6 +273,17 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
     public Task<RetrainingStatus> GetRetrainingAsync(string model, CancellationToken token) =>
         CallAsync(() => grains.GetGrain<IModelRetrainingGrain>(model).GetAsync(token), token);
 
+    public Task<RetrainingReport> GetRetrainingReportAsync(
+        string model,
+        DateTimeOffset since,
+        DateTimeOffset? until,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () => grains.GetGrain<IModelRetrainingGrain>(model).GetReportAsync(since, until, token),
+            token
+        );
+
     public Task<RetrainingStatus> StartRetrainingAsync(
         string model,
         RetrainingPolicy policy,

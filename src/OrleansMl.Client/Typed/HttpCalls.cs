@@ -226,6 +226,13 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
     public Task<RetrainingStatus> GetRetrainingAsync(string model, CancellationToken token) =>
         client.Models.GetRetrainingAsync(model, token);
 
+    public Task<RetrainingReport> GetRetrainingReportAsync(
+        string model,
+        DateTimeOffset since,
+        DateTimeOffset? until,
+        CancellationToken token
+    ) => client.Models.GetRetrainingReportAsync(model, since, until, token);
+
     public Task<RetrainingStatus> StartRetrainingAsync(
         string model,
         RetrainingPolicy policy,

@@ -133,6 +133,13 @@ internal interface IClusterCalls
 
     Task<RetrainingStatus> GetRetrainingAsync(string model, CancellationToken token);
 
+    Task<RetrainingReport> GetRetrainingReportAsync(
+        string model,
+        DateTimeOffset since,
+        DateTimeOffset? until,
+        CancellationToken token
+    );
+
     Task<RetrainingStatus> StartRetrainingAsync(
         string model,
         RetrainingPolicy policy,

@@ -110,6 +110,20 @@ public interface IPredictor<in TRow, TLabel>
     Task<RetrainingStatus> RetrainAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Returns what the model was worth in a period: its cycles and held rows, and its loss and cost against the rule, the first version and
+    /// a constant. An outcome belongs to the period of its prediction, and is scored once a cycle has collected it.
+    /// </summary>
+    /// <param name="since">The period's beginning.</param>
+    /// <param name="until">Its end, which is excluded; null for now.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="OrleansMlException">The period is reversed, continuous training was never on, or the cluster did not respond.</exception>
+    Task<RetrainingReport> GetReportAsync(
+        DateTimeOffset since,
+        DateTimeOffset? until = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} has no reports.");
+
+    /// <summary>
     /// Waits until <c>AddModel</c> has a version for the class and has turned continuous training on. That begins after the host's start, so
     /// do not await it in a startup task. It waits through outages. Other predictors only call <see cref="CheckAsync"/>.
     /// </summary>

@@ -11,6 +11,7 @@ using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Client.Typed;
@@ -183,6 +184,12 @@ internal sealed partial class Predictor<TRow, TLabel>(
             $"The traffic of the model '{name}' is split between versions with different inputs. Request one version."
         );
     }
+
+    public Task<RetrainingReport> GetReportAsync(
+        DateTimeOffset since,
+        DateTimeOffset? until = null,
+        CancellationToken cancellationToken = default
+    ) => cluster.GetRetrainingReportAsync(name, since, until, cancellationToken);
 
     private ValueTask<Prediction<TLabel>[]> RunAsync(
         IReadOnlyList<TRow> rows,

@@ -109,4 +109,11 @@ public sealed class TrainedModel<TRow, TLabel> : IPredictor<TRow, TLabel>
     /// <inheritdoc/>
     public Task<RetrainingStatus> RetrainAsync(CancellationToken cancellationToken = default) =>
         _predictor.RetrainAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<RetrainingReport> GetReportAsync(
+        DateTimeOffset since,
+        DateTimeOffset? until = null,
+        CancellationToken cancellationToken = default
+    ) => _predictor.GetReportAsync(since, until, cancellationToken);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Incidents;
 using static System.FormattableString;
 
@@ -153,7 +154,7 @@ public sealed record FeatureProfile
         var upper = bin == Edges.Count ? "∞)" : FormatEdge(Edges[bin], "]", ")", isUpper: true);
         var isOneValue =
             bin > 0 && bin < Edges.Count && Math.BitIncrement(Edges[bin - 1]) == Edges[bin];
-        return isOneValue ? Invariant($"[{Edges[bin]:G6}]") : $"{lower}, {upper}";
+        return isOneValue ? $"[{Format(Edges[bin])}]" : $"{lower}, {upper}";
     }
 
     /// <summary>Returns the column as the incident detector sees it.</summary>
@@ -177,12 +178,19 @@ public sealed record FeatureProfile
             : BinOf(category);
 
     // An edge just below a value stands for "less than" that value.
-    private static string FormatEdge(double edge, string exact, string below, bool isUpper)
+    private string FormatEdge(double edge, string exact, string below, bool isUpper)
     {
         var next = Math.BitIncrement(edge);
         var isBelow = Invariant($"{next:R}").Length < Invariant($"{edge:R}").Length - 2;
-        var number = Invariant($"{(isBelow ? next + 0 : edge):G6}");
+        var number = Format(isBelow ? next + 0 : edge);
         var bracket = isBelow ? below : exact;
         return isUpper ? number + bracket : bracket + number;
     }
+
+    private string Format(double value) =>
+        IsDate
+            ? DatasetDates.Format(
+                (long)(value / TimeSpan.MicrosecondsPerSecond) * TimeSpan.MicrosecondsPerSecond
+            )
+            : Invariant($"{value:G6}");
 }

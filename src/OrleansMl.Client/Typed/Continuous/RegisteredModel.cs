@@ -142,6 +142,16 @@ internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
         return await _predictor.RetrainAsync(cancellationToken);
     }
 
+    public async Task<RetrainingReport> GetReportAsync(
+        DateTimeOffset since,
+        DateTimeOffset? until = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        await WaitUntilReadyAsync(cancellationToken);
+        return await _predictor.GetReportAsync(since, until, cancellationToken);
+    }
+
     private void RequireKey()
     {
         if (!_hasKey)
