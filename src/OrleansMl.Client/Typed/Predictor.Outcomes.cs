@@ -10,6 +10,8 @@ namespace OrleansMl.Client.Typed;
 
 internal sealed partial class Predictor<TRow, TLabel>
 {
+    private readonly UnknownKeyLog _unknownKeys = new(logger, name, TimeProvider.System);
+
     public async Task<bool> ReportOutcomeAsync(
         string? predictionId,
         TLabel actual,
@@ -117,6 +119,12 @@ internal sealed partial class Predictor<TRow, TLabel>
             outcome is not { Label: null, Actual: null, Spans: null, Unobservable: false };
         if (result.Late == 0 && (!isJoined || result.Quality?.Unknown == 0))
             return true;
+
+        if (outcome.Key is { } key && result is { Late: 0, Quality.Warning: null })
+        {
+            _unknownKeys.Add(key);
+            return false;
+        }
 
         LogNotJoined(
             logger,

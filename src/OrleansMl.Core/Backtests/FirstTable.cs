@@ -17,6 +17,8 @@ internal sealed class FirstTable
     private const int MinLabels = 10;
 
     private readonly ReplayShards _shards;
+    private readonly DatasetManifest _exported;
+    private readonly MatureLabels? _labels;
 
     /// <param name="config">With the loop's default outcome.</param>
     /// <exception cref="InvalidInputException">Too few labels were known.</exception>
@@ -38,6 +40,8 @@ internal sealed class FirstTable
         var (splits, split) = Split(rows, table.Schema, table.Dataset.Splits);
         var exported = dataset.Replace(table.Schema, [split], splits);
         var labels = MatureLabels.Find(config, exported, columns => shards.Read(exported, columns));
+        _exported = exported;
+        _labels = labels;
         Rows = exported;
         Delays = labels?.Delays;
         if (labels is { Changes: true })
@@ -96,6 +100,19 @@ internal sealed class FirstTable
         IEnumerable<DatasetBatch> ReadColumns(IReadOnlyList<string> names) =>
             [Select(rows, table.Schema, names)];
     }
+
+    /// <summary>Returns the rows that the training has not learned, and that await their outcomes as predictions.</summary>
+    /// <inheritdoc cref="TableCases.Find" path="/param"/>
+    public List<TableCase> FindCases(
+        RetrainedTask task,
+        DateTimeOffset exportedAt,
+        DateTimeOffset oldest
+    ) =>
+        new TableCases(task, _exported, _labels, key: null, columns =>
+            _shards.Read(_exported, columns)
+        )
+            .Find(exportedAt, oldest)
+            .FindAll(each => !each.Row.IsLearned);
 
     /// <summary>Streams all columns of <see cref="Rows"/>.</summary>
     public IEnumerable<DatasetBatch> Read() =>

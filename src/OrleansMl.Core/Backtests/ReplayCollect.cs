@@ -1,4 +1,5 @@
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Retraining.Races;
@@ -14,7 +15,7 @@ internal sealed class ReplayCollect(
     ReplayReport report
 )
 {
-    /// <summary>Turns continuous training on: copies the first training's rows, calibrates on them, and runs the first cycle's collecting.</summary>
+    /// <summary>Turns continuous training on: copies the first training's rows, stores its open cases, calibrates on them, and runs the first cycle's collecting.</summary>
     public void Begin(FirstTable first, DateTimeOffset now)
     {
         var champion = model.Champion.Task;
@@ -27,11 +28,13 @@ internal sealed class ReplayCollect(
                 .Select(batch => OutcomeBatches.Project(batch, first.Rows.Schema, schema)),
         ];
         batches.ForEach(batch => constant.Add(batch, schema));
+        var cases = first.FindCases(champion, now, ReplayClock.Add(now, -predictions.Deadline));
+        predictions.Open(cases);
         model.State = new()
         {
             CreatedAt = now,
             Source = first.Rows.Id,
-            SourceCopy = model.Outcomes.Replace(schema, batches).Id.Version,
+            SourceCopy = model.Outcomes.Replace(schema, WithoutCases()).Id.Version,
             Config = champion.Version.Lineage.Config!,
             Schema = new TrainedSchema().Replace(champion, model.Policy),
             Delays = first.Delays,
@@ -40,6 +43,21 @@ internal sealed class ReplayCollect(
             Calibrate(batches, now);
 
         Run(now);
+
+        IEnumerable<DatasetBatch> WithoutCases()
+        {
+            HashSet<long> stored = [.. cases.Select(each => each.Row.Position)];
+            var position = 0L;
+            foreach (var batch in batches)
+            {
+                if (
+                    BatchRows.Where(batch, schema, row => !stored.Contains(position + row)) is
+                    { Rows: > 0 } rest
+                )
+                    yield return rest;
+                position += batch.Rows;
+            }
+        }
     }
 
     public void Run(DateTimeOffset now)
@@ -80,7 +98,7 @@ internal sealed class ReplayCollect(
             schema[label],
             version.FindJudged(model.FindRows(version.Snapshot.Lineage.Dataset!.Value))
         );
-        var position = model.Outcomes.Latest.Rows;
+        var position = batches.Sum(batch => (long)batch.Rows);
         foreach (var batch in Enumerable.Reverse(batches))
         {
             position -= batch.Rows;

@@ -1,10 +1,12 @@
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Retraining.Delays;
+using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Evaluators;
 
@@ -24,13 +26,16 @@ internal sealed class ReplayPredictions
     private readonly LoggedPrediction?[] _logged;
     private readonly RowState[] _states;
 
+    /// <summary>When each row is predicted.</summary>
+    private readonly DateTimeOffset[] _times;
+
     /// <summary>When each outcome arrives; null if it never does, or after its deadline.</summary>
     private readonly DateTimeOffset?[] _arrivals;
 
     /// <summary>The times of the outcomes that miss their deadline, ascending.</summary>
     private readonly DateTimeOffset[] _late;
 
-    /// <summary>The rows that no cycle has collected, ascending.</summary>
+    /// <summary>The rows that no cycle has collected, oldest first.</summary>
     private readonly List<int> _pending = [];
 
     /// <summary>The rows that were collected with the default outcome, which a report will replace.</summary>
@@ -46,6 +51,7 @@ internal sealed class ReplayPredictions
         _model = model;
         _logged = new LoggedPrediction?[table.Times.Length];
         _states = new RowState[table.Times.Length];
+        _times = [.. table.Times];
         _oldest = _next = clock.FirstRow;
         Deadline = QualityPolicies.FeedbackPeriodOf(model.Cycle.Serving);
         _arrivals =
@@ -73,9 +79,41 @@ internal sealed class ReplayPredictions
     /// <summary>How long after a prediction its outcome is accepted.</summary>
     public TimeSpan Deadline { get; }
 
+    /// <summary>Stores the open cases of the first table.</summary>
+    /// <param name="cases">Oldest first.</param>
+    public void Open(List<TableCase> cases)
+    {
+        foreach (var some in cases.Chunk(OutcomeCollection.RowsAtOnce))
+        {
+            var rows = Array.ConvertAll(some, each => (int)each.Row.Position);
+            foreach (var (row, each) in rows.Zip(some))
+            {
+                _times[row] = each.At;
+                _arrivals[row] =
+                    _table.KnownAt[row] - each.At <= Deadline ? _table.KnownAt[row] : null;
+                _oldest = Math.Min(_oldest, row);
+            }
+
+            Store(BatchRows.Take(_table.Rows, _table.Schema, rows), index =>
+                (rows[index], some[index].Reference)
+            );
+        }
+    }
+
     /// <summary>Lets the champion predict the next rows of the table, and stores them as a request's.</summary>
     /// <returns>The predictions by their rows in the batch, without those that the model rejects.</returns>
     public Dictionary<int, PredictedValue> Serve(DatasetBatch batch)
+    {
+        var values = Store(batch, index => (_next + index, ""));
+        _next += batch.Rows;
+        return values;
+    }
+
+    /// <param name="identify">Returns the row of the table and the reference for a row of the batch.</param>
+    private Dictionary<int, PredictedValue> Store(
+        DatasetBatch batch,
+        Func<int, (int Row, string Reference)> identify
+    )
     {
         var champion = _model.Champion;
         var inputs = champion.ReadInputs(batch, _table.Schema, batch.RowsOf(null));
@@ -95,8 +133,8 @@ internal sealed class ReplayPredictions
             );
             foreach (var (index, (json, _)) in inputs.Rows.Zip(written))
             {
-                var row = _next + index;
-                _logged[row] = new(Id, row, champion.Number, "", _table.Times[row], values[index])
+                var (row, reference) = identify(index);
+                _logged[row] = new(Id, row, champion.Number, reference, _times[row], values[index])
                 {
                     Inputs = json,
                 };
@@ -104,7 +142,6 @@ internal sealed class ReplayPredictions
             }
         }
 
-        _next += batch.Rows;
         return values;
 
         KeptColumn Keep(string name)
@@ -164,15 +201,9 @@ internal sealed class ReplayPredictions
         return [.. Sample(rows, OutcomeDelays.MaxCases).Select(ToCase)];
 
         StoredCase ToCase(int row) =>
-            new(
-                new(
-                    _table.Times[row],
-                    FindArrival(row, now),
-                    FindOutcome(row, now),
-                    _logged[row]!.Value
-                )
-            )
+            new(new(_times[row], FindArrival(row, now), FindOutcome(row, now), _logged[row]!.Value))
             {
+                Reference = _logged[row]!.Reference,
                 LacksKey = true,
                 IsDefault = _states[row] is RowState.HasDefault && FindArrival(row, now) is null,
                 IsLeftOut = _states[row] is RowState.LeftOut,
@@ -186,9 +217,9 @@ internal sealed class ReplayPredictions
         if (_model.Policy.DefaultOutcome is null)
             return 0;
 
-        foreach (var row in _pending.TakeWhile(row => _table.Times[row] < maturity.DefaultBefore))
+        foreach (var row in _pending.TakeWhile(row => _times[row] < maturity.DefaultBefore))
         {
-            if (maturity.Unreachable.Contains(_table.Times[row], lacksKey: true))
+            if (maturity.Unreachable.Contains(_times[row], lacksKey: true))
                 _states[row] = RowState.LeftOut;
             else if (FindArrival(row, now) is null)
                 _states[row] = RowState.HasDefault;
@@ -204,7 +235,7 @@ internal sealed class ReplayPredictions
         _provisional.AddRange(claimed.Where(row => _arrivals[row] >= now));
         return claimed.ConvertAll(row => ToRow(row, now));
 
-        bool IsClaimed(int row) => _table.Times[row] < before && FindOutcome(row, now) is not null;
+        bool IsClaimed(int row) => _times[row] < before && FindOutcome(row, now) is not null;
     }
 
     /// <summary>Removes and returns the reports that have replaced a collected default outcome.</summary>
@@ -218,7 +249,7 @@ internal sealed class ReplayPredictions
     /// <summary>Returns the uncollected predictions since a time, or an even sample of them. An open one has no truth.</summary>
     public List<OutcomeRow> ReadYoung(DateTimeOffset since, int limit, DateTimeOffset now) =>
         [
-            .. Sample(_pending.FindAll(row => _table.Times[row] >= since), limit)
+            .. Sample(_pending.FindAll(row => _times[row] >= since), limit)
                 .Select(row => ToRow(row, now)),
         ];
 
@@ -242,7 +273,7 @@ internal sealed class ReplayPredictions
             foreach (var range in ranges)
             {
                 if (
-                    range.Contains(_table.Times[row])
+                    range.Contains(_times[row])
                     && range.IsOpen == isOpen
                     && (range.KnownAfter is null || arrival >= range.KnownAfter)
                     && !(arrival >= range.KnownBy)

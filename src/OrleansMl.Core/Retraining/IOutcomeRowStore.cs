@@ -1,4 +1,5 @@
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Retraining;
@@ -16,6 +17,13 @@ public interface IOutcomeRowStore
     Task<KeyMatch?[]> FindByKeyAsync(
         string model,
         IReadOnlyList<KeyedReport> reports,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Returns one prediction for each recent case of some keys, each key's oldest first.</summary>
+    Task<IReadOnlyList<KeyedPrediction>> FindCasesAsync(
+        string model,
+        IReadOnlyList<string> keys,
         CancellationToken cancellationToken
     );
 

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Retraining.Delays;
 using OrleansMl.Core.Retraining.Races;
+using OrleansMl.Core.Retraining.Tables;
 
 namespace OrleansMl.Core.Retraining;
 
@@ -35,6 +36,12 @@ public sealed record RetrainingState
 
     /// <summary>The version of the dataset that copied them.</summary>
     public int SourceCopy { get; init; }
+
+    /// <summary>Whether the open cases of those rows are stored; null without a key.</summary>
+    public TableOpening? Opening { get; init; }
+
+    /// <summary>The outcomes of predictions up to this time may replace a copied row; null if none can.</summary>
+    public DateTimeOffset? LinkedUntil { get; init; }
 
     /// <summary>That training's configuration.</summary>
     public string Config { get; init; } = "";

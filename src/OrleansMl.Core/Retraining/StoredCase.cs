@@ -8,6 +8,9 @@ public readonly record struct StoredCase(OutcomeCase Case)
     /// <summary>Whether its request had no value for the key.</summary>
     public bool LacksKey { get; init; }
 
+    /// <summary>The reference of its prediction, which marks the rows of a table.</summary>
+    public string? Reference { get; init; }
+
     /// <summary>Whether its label is the default outcome, which nobody reported.</summary>
     public bool IsDefault { get; init; }
 

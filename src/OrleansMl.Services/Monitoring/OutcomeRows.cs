@@ -194,6 +194,11 @@ internal sealed class OutcomeRows(
 
         var isComplete = await StoreEverywhereAsync(model, cancellationToken);
         var matches = await rows!.FindByKeyAsync(model, reports, cancellationToken);
+        if (
+            matches.Contains(null)
+            && await AwaitedCases.WaitAsync(rows, model, time, cancellationToken)
+        )
+            matches = await rows.FindByKeyAsync(model, reports, cancellationToken);
         return isComplete || !matches.Contains(null) ? matches : throw CreateSilentPeerError(model);
     }
 

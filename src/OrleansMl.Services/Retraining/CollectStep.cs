@@ -16,6 +16,7 @@ internal sealed class CollectStep(
     IOutcomeRowStore store,
     FirstRows firstRows,
     OutcomeDatasets datasets,
+    ProvisionalRows provisional,
     RowCorrections corrections,
     OutcomeChecks checks,
     HeldRows heldRows,
@@ -183,6 +184,7 @@ internal sealed class CollectStep(
         CancellationToken stop
     )
     {
+        (rows, outcomes) = await provisional.ReplaceAsync(cycle, rows, outcomes, stop);
         (rows, held, var added, var corrected) = await corrections.ApplyAsync(
             cycle,
             rows,

@@ -5,14 +5,11 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Shards;
-using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Features.Inputs;
-using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -23,8 +20,10 @@ internal sealed class FirstRows(
     OutcomeDatasets datasets,
     HeldRows heldRows,
     LearnableRows mature,
-    IPredictionSamples samples,
-    IProjects projects
+    TablePlanner planner,
+    TablePredictions cases,
+    IProjects projects,
+    TimeProvider time
 )
 {
     /// <summary>Returns the rows that a version was trained on.</summary>
@@ -46,7 +45,7 @@ internal sealed class FirstRows(
 
     /// <summary>
     /// Returns the dataset with the columns that the champion and the policy need. If the user has promoted a training of their own, its
-    /// rows replace those of the previous one, and all outcomes stay.
+    /// rows replace those of the previous one, and all outcomes stay. Its open cases become stored predictions.
     /// </summary>
     public async Task<(Cycle Cycle, DatasetManifest Rows, string? Note)> PrepareAsync(
         Cycle cycle,
@@ -56,7 +55,14 @@ internal sealed class FirstRows(
         var version = cycle.Champion.Version;
         var trained = version.Lineage.Dataset!.Value;
         var rows = await datasets.FindAsync(cycle.Dataset, version: null, cancellationToken);
-        if (rows is not null && (trained.Name == cycle.Dataset || trained == cycle.State.Source))
+        var isOpening =
+            cycle.State.Opening is { IsStored: false } opening
+            && opening.Concerns(trained, cycle.Policy.Key);
+        if (
+            rows is not null
+            && !isOpening
+            && (trained.Name == cycle.Dataset || trained == cycle.State.Source)
+        )
         {
             var needed = OutcomeColumns.Of(
                 rows.Schema,
@@ -94,16 +100,26 @@ internal sealed class FirstRows(
         if (kept is null && rows is not null)
             await heldRows.SetAsideAsync(cycle, rows, cancellationToken);
 
-        var keys = await ReadKeysAsync(kept, cycle.Policy.Key, cancellationToken);
-        keys.UnionWith(await ReadWaitingKeysAsync(cycle, columns, cancellationToken));
-        var labels = await FindLabelsAsync(cycle, source, cancellationToken);
+        var (table, labels) = await FindTableAsync(cycle, source, cancellationToken);
+        var plan = await planner.PlanAsync(
+            cycle,
+            table,
+            labels,
+            kept,
+            firstVersion: columns.Added.Count == 0 ? 0 : columns.Version,
+            cancellationToken
+        );
+        await cases.StoreAsync(cycle, plan, source, schema, cancellationToken);
+
+        // The parts are converted once, and in order.
+        var position = 0L;
         var first = ShardPart
             .Of(source)
             .Select(part =>
                 part with
                 {
                     Schema = [.. part.Schema.Where(column => !OutcomeColumns.IsOwn(column.Name))],
-                    Change = keys.Count == 0 && labels is not { Changes: true } ? null : Change,
+                    Change = plan.Changes || labels is { Changes: true } ? Change : null,
                 }
             );
         var outcomes = ShardPart
@@ -137,6 +153,8 @@ internal sealed class FirstRows(
                 {
                     Source = trained,
                     SourceCopy = copy.Id.Version,
+                    Opening = Conclude(state.Opening),
+                    LinkedUntil = plan.HasLinks ? time.GetUtcNow() : null,
                     Config = version.Lineage.Config!,
                     Schema = columns,
                     Delays = state.Delays ?? labels?.Delays,
@@ -150,7 +168,9 @@ internal sealed class FirstRows(
         var exception =
             repeated == 0
                 ? ""
-                : FormattableString.Invariant($", except {repeated:N0} whose key has an outcome");
+                : FormattableString.Invariant(
+                    $", except {repeated:N0} whose key has an outcome or awaits one"
+                );
         return (
             cycle,
             copy,
@@ -159,16 +179,27 @@ internal sealed class FirstRows(
 
         DatasetBatch Change(DatasetBatch batch)
         {
-            batch = labels?.ChangeLabels(batch, schema) ?? batch;
-            return keys.Count == 0 ? batch : DropKeys(batch, schema, cycle.Policy.Key!, keys);
+            position += batch.Rows;
+            return plan.Apply(
+                labels?.ChangeLabels(batch, schema) ?? batch,
+                schema,
+                position - batch.Rows
+            );
         }
+
+        // A request for a later training's cases may have arrived meanwhile.
+        TableOpening? Conclude(TableOpening? requested) =>
+            cycle is { IsUpgrading: false, Policy.Key: { } key }
+            && (requested == cycle.State.Opening || requested!.Concerns(trained, key))
+                ? new(trained, key, time.GetUtcNow(), IsStored: true)
+                : requested;
     }
 
     /// <summary>
-    /// Estimates the delays from the table itself, because the trained rows have lost their young labels. The loop's default outcome may
-    /// be new to that training.
+    /// Returns the table itself with its delays, because the trained rows have lost their young labels. They are in the same order. The
+    /// loop's default outcome may be new to that training.
     /// </summary>
-    private async Task<MatureLabels?> FindLabelsAsync(
+    private async Task<(DatasetManifest Table, MatureLabels? Labels)> FindTableAsync(
         Cycle cycle,
         DatasetManifest trained,
         CancellationToken cancellationToken
@@ -178,13 +209,17 @@ internal sealed class FirstRows(
             cycle.Champion.Version.Lineage.Data?.Source is { } id && id != trained.Id
                 ? await datasets.FindAsync(id.Name, id.Version, cancellationToken)
                 : trained;
-        return table is null
-            ? null
-            : await mature.FindLabelsAsync(
+        if (table is null)
+            return (trained, null);
+
+        return (
+            table.Rows == trained.Rows ? table : trained,
+            await mature.FindLabelsAsync(
                 MatureLabels.WithDefaultOutcome(cycle.Champion.Config, cycle.Policy),
                 table,
                 cancellationToken
-            );
+            )
+        );
     }
 
     private static string DescribeOutcomes(DatasetManifest? earlier, TrainedSchema columns) =>
@@ -196,21 +231,6 @@ internal sealed class FirstRows(
             (var count, _) => $" Kept {Plurals.Count(count, "earlier outcome")}.",
         };
 
-    private static DatasetBatch DropKeys(
-        DatasetBatch batch,
-        IReadOnlyList<DatasetColumn> schema,
-        string key,
-        HashSet<string> keys
-    )
-    {
-        var place = OutcomeColumns.IndexOf(schema, key);
-        return BatchRows.Where(batch, schema, row =>
-            !keys.Contains(
-                ValueText.ToKey(RowId.TextOf(schema[place], batch.Columns[place], row) ?? "")
-            )
-        );
-    }
-
     private static DatasetBatch KeepOutcomes(
         DatasetBatch batch,
         IReadOnlyList<DatasetColumn> schema
@@ -218,54 +238,5 @@ internal sealed class FirstRows(
     {
         var predictions = OutcomeColumns.Identify(batch, schema);
         return BatchRows.Where(batch, schema, row => predictions[row].Id is not null);
-    }
-
-    /// <summary>Returns the keys of the outcomes that have been reported, but are no rows yet.</summary>
-    private async Task<IEnumerable<string>> ReadWaitingKeysAsync(
-        Cycle cycle,
-        TrainedSchema columns,
-        CancellationToken cancellationToken
-    ) =>
-        cycle.Policy.Key is null
-            ? []
-            : from row in await samples.ReadYoungAsync(
-                cycle.Model,
-                DateTimeOffset.UnixEpoch,
-                OutcomeCollection.RowsAtOnce,
-                cancellationToken
-            )
-            where
-                row is { Truth: not null, Prediction.Key: not null }
-                && !columns.IsOutdated(row, cycle.Champion)
-            select ValueText.ToKey(row.Prediction.Key!);
-
-    /// <summary>Returns the keys of the outcomes. A later export of the application's table has these cases too.</summary>
-    private async Task<HashSet<string>> ReadKeysAsync(
-        DatasetManifest? rows,
-        string? key,
-        CancellationToken cancellationToken
-    )
-    {
-        HashSet<string> keys = [];
-        if (rows?.Schema.FirstOrDefault(column => column.Name == key) is not { } column)
-            return keys;
-
-        DatasetColumn[] columns = [OutcomeColumns.Id, OutcomeColumns.Row, column];
-        foreach (var shard in rows.Shards)
-        {
-            foreach (var batch in await datasets.ReadAsync(shard, columns, cancellationToken))
-            {
-                var outcomes = KeepOutcomes(batch, columns);
-                keys.UnionWith(
-                    Enumerable
-                        .Range(0, outcomes.Rows)
-                        .Select(row => RowId.TextOf(column, outcomes.Columns[^1], row))
-                        .OfType<string>()
-                        .Select(ValueText.ToKey)
-                );
-            }
-        }
-
-        return keys;
     }
 }

@@ -22,6 +22,7 @@ internal sealed class RetrainingSwitch(
     TopicCycles topics,
     IOutcomeRowStore store,
     FirstRows firstRows,
+    TablePredictions cases,
     TimeProvider time
 )
 {
@@ -45,7 +46,7 @@ internal sealed class RetrainingSwitch(
         var task = RetrainedTask.Of(served);
         RequireNone(RetrainingPolicyChecks.Problems(policy, task));
 
-        await firstRows.FindAsync(served, cancellationToken);
+        var trained = await firstRows.FindAsync(served, cancellationToken);
         await RequireFreeNamesAsync(model, cancellationToken);
         await cycles.KeepChampionAsync(model, by, cancellationToken);
         var state = await store.ChangeStateAsync(
@@ -63,8 +64,10 @@ internal sealed class RetrainingSwitch(
         if (before is not { IsStopped: false } && existing.IsPaused)
             await flow.PauseAsync(paused: false, cancellationToken);
 
+        var hasCases = await cases.RequestAsync(task, trained, next.Key, cancellationToken);
         var isCurrent =
-            AreEqual(before, next)
+            !hasCases
+            && AreEqual(before, next)
             && (
                 served.Lineage.Dataset == state.Source
                 || served.Lineage.Dataset!.Value.Name == RetrainingNames.Dataset(model)

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Serving.Predictions;
@@ -38,6 +39,19 @@ internal sealed class SqlOutcomeRowStore(Database database, TimeProvider time) :
         IReadOnlyList<KeyedReport> reports,
         CancellationToken cancellationToken
     ) => _lookups.WriteAsync(model, reports, reports.Count, cancellationToken);
+
+    public Task<IReadOnlyList<KeyedPrediction>> FindCasesAsync(
+        string model,
+        IReadOnlyList<string> keys,
+        CancellationToken cancellationToken
+    ) =>
+        PredictionSession.ReadAsync(
+            database,
+            "find cases by key",
+            model,
+            session => KeyLookup.FindCasesAsync(session, keys),
+            cancellationToken
+        );
 
     public async Task<int> ApplyDefaultAsync(
         string model,

@@ -35,6 +35,7 @@ internal sealed class SqlPredictionSamples(Database database) : IPredictionSampl
                     )
                 )
                 {
+                    Reference = row.Request.Reference,
                     LacksKey = row.KeyHash == 0,
                     IsDefault = row.State.IsDefault,
                     IsLeftOut = row.State.Stage is RowStage.Untracked,

@@ -67,11 +67,8 @@ public sealed class LateLabelTests(CasesSilo silo) : TypedTest(silo)
 
         var status = await model.RetrainAsync(Cancel);
         var copy = await Api.Datasets.GetVersionAsync(status.Dataset, null, Cancel);
-        var labels = copy
-            .Statistics.SelectMany(split => split.Columns)
-            .Where(column => column.Column == nameof(Order.Returned));
         Assert.InRange(
-            labels.Sum(column => column.Missing),
+            Orders.Count - copy.Rows,
             Orders.Count(order => order.At >= End - Wait) - 3,
             750
         );

@@ -18,6 +18,15 @@ public sealed record LoggedPrediction(
     PredictedValue Value
 )
 {
+    /// <summary>The reference of a row of a training table that was too young to be learned. No alias can be spelled like this.</summary>
+    public const string OfYoungRow = "(young row)";
+
+    /// <summary>The reference of any other row of a training table that awaits its outcome.</summary>
+    public const string OfOpenRow = "(open row)";
+
+    /// <summary>Whether a caller got the prediction. Only those count in quality metrics.</summary>
+    public bool IsServed => Reference is not (OfYoungRow or OfOpenRow);
+
     /// <summary>The row as it was served, as a JSON object; null unless the model has continuous training.</summary>
     public string? Inputs { get; init; }
 

@@ -62,6 +62,7 @@ public sealed record QualityChange(SumsKey Key, MetricSums Removed, MetricSums A
         int windowSeconds
     ) =>
         predictions
+            .Where(prediction => prediction.IsServed)
             .CountBy(prediction =>
                 SumsKey.OfPrediction(prediction.At, windowSeconds, prediction.Version)
             )

@@ -31,6 +31,7 @@ public sealed class Maturity
         // Another silo's clock may be ahead.
         KnownBy = cases.Select(each => each.Case.KnownAt).Append(now).Max()!.Value;
 
+        cases = SelectEvidence(cases);
         Unreachable = policy.DefaultOutcome is { } outcome
             ? FindUnreachable(cases, new(outcome, null))
             : Unreachable.None;
@@ -62,7 +63,7 @@ public sealed class Maturity
 
     /// <summary>Gives a mature outcome the weight that makes up for those like it that are never reported.</summary>
     public OutcomeRow Weigh(OutcomeRow row) =>
-        row.Truth is { } truth
+        row is { Truth: { } truth, Prediction.Reference: not LoggedPrediction.OfOpenRow }
             ? row with
             {
                 Weight = Delays.WeightOf(Spell(truth, row.Prediction.Value), row.Prediction.At),
@@ -88,6 +89,35 @@ public sealed class Maturity
                 ),
             },
         };
+
+    /// <summary>
+    /// Leaves out what the rows of a table would distort. Its open rows are the slow ones of their time. If it does not say when its labels
+    /// arrived, so are the young rows whose arrival is known.
+    /// </summary>
+    private static List<StoredCase> SelectEvidence(IReadOnlyList<StoredCase> cases)
+    {
+        var lacksArrivals = cases.Any(each =>
+            each
+                is {
+                    Reference: LoggedPrediction.OfYoungRow,
+                    IsDefault: false,
+                    Case: { Label: not null, KnownAt: null }
+                }
+        );
+        return
+        [
+            .. cases
+                .Where(each => each.Reference is not LoggedPrediction.OfOpenRow)
+                .Select(each =>
+                    lacksArrivals && each.Reference is LoggedPrediction.OfYoungRow
+                        ? each with
+                        {
+                            Case = each.Case with { KnownAt = null },
+                        }
+                        : each
+                ),
+        ];
+    }
 
     // The older counts become sparser, so that they span the model's whole life.
     private static List<UnknownCount> CountUnknown(RetrainingState state, DateTimeOffset now)

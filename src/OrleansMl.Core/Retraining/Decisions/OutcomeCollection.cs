@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Inputs;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining.Delays;
 using OrleansMl.Core.Serving.Traffic;
 
@@ -109,7 +110,7 @@ public sealed class OutcomeCollection
             CreateInputScreen(history, schema, batch),
             lasting
         ).Check(_state.Screen);
-        var sound = Thin([.. outcomes.Where((_, row) => reasons[row] is null)]);
+        var sound = Thin([.. outcomes.Where((each, row) => reasons[row] is null && IsFair(each))]);
         var calibration = _state.Calibration.Add(
             _policy,
             [.. sound.Select(row => (row.Prediction, row.Truth!.Value))],
@@ -148,7 +149,7 @@ public sealed class OutcomeCollection
             _champion,
             _dataset,
             DropBrokenInputs(young, history)
-                .FindAll(row => !_state.Schema.IsOutdated(row, _champion))
+                .FindAll(row => IsFair(row) && !_state.Schema.IsOutdated(row, _champion))
         );
 
         // Without any outcome, the model would only learn its own predictions.
@@ -159,6 +160,10 @@ public sealed class OutcomeCollection
         var (schema, batch) = OutcomeBatches.Of(rows, _dataset, _champion);
         return new(schema, batch, rows.Aggregate(0L, (sum, row) => unchecked(sum + Digest(row))));
     }
+
+    // The open rows of a table are only the slow ones of their time.
+    private static bool IsFair(OutcomeRow row) =>
+        row.Prediction.Reference is not LoggedPrediction.OfOpenRow;
 
     private static long Digest(OutcomeRow row) =>
         unchecked(

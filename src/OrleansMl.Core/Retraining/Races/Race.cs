@@ -204,5 +204,6 @@ public sealed class Race
         return constants;
     }
 
-    private bool Counts(OutcomeRow row) => row.Prediction.At >= State.Since;
+    private bool Counts(OutcomeRow row) =>
+        row.Prediction.IsServed && row.Prediction.At >= State.Since;
 }

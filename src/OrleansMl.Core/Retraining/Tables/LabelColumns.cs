@@ -101,8 +101,16 @@ internal sealed class LabelColumns
     }
 
     public GroundTruth? LabelAt(ColumnBatch labels, int row) =>
-        IsClassifier
-            ? RowId.TextOf(Label, labels, row) is { } text
+        Read(Label, labels, row, IsClassifier);
+
+    public static GroundTruth? Read(
+        DatasetColumn column,
+        ColumnBatch labels,
+        int row,
+        bool isClassifier
+    ) =>
+        isClassifier
+            ? RowId.TextOf(column, labels, row) is { } text
                 ? new GroundTruth(text, null)
                 : null
             : labels.NumberAt(row) is var number && double.IsFinite(number)

@@ -68,6 +68,11 @@ public sealed class MatureLabels
     /// <summary>The label's column.</summary>
     public string Column => _columns.Label.Name;
 
+    internal string TimeColumn => _columns.Time.Name;
+
+    /// <summary>Whether the mature rows without a label get the default outcome.</summary>
+    internal bool HasDefault => _default is not null;
+
     /// <summary>Whether <see cref="Apply"/> changes a label.</summary>
     public bool Changes => _youngLabels + _defaults > 0;
 
@@ -205,7 +210,11 @@ public sealed class MatureLabels
         );
     }
 
-    private bool IsMature(ColumnBatch times, int row) =>
+    /// <summary>Checks whether a row is among the table's newest, whose labels are still arriving.</summary>
+    internal bool IsYoung(ColumnBatch times, int row) =>
+        _columns.TimeAt(times, row) >= _matureBefore;
+
+    internal bool IsMature(ColumnBatch times, int row) =>
         _columns.TimeAt(times, row) is not { } time
         || (
             time < _matureBefore

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Retraining.Tables;
 
 namespace OrleansMl.Storage.Serving.Predictions;
 
@@ -31,6 +32,35 @@ internal static class KeyLookup
                     var (row, isAmbiguous) = KeyCases.Match([.. found[key.Hash]], reports[index]);
                     return new(row.Request.Id, row.Row, isAmbiguous);
                 }
+            ),
+        ];
+    }
+
+    public static async Task<IReadOnlyList<KeyedPrediction>> FindCasesAsync(
+        PredictionSession session,
+        IReadOnlyList<string> keys
+    )
+    {
+        (UInt128 Hash, string? Text)[] hashed =
+        [
+            .. keys.Select(key => (PredictionTerms.HashKey(key), key)),
+        ];
+        var histories = await session.FindByKeysAsync(hashed, KeyCases.MaxBlocks);
+        return
+        [
+            .. from key in hashed
+            where histories.Contains(key.Hash)
+            let current = KeyCases.FindCurrent([.. histories[key.Hash]])
+            from row in histories[key.Hash]
+            where row == current || row.State.Outcome is not RowOutcome.Open
+            select new KeyedPrediction(
+                row.Prediction with
+                {
+                    Key = key.Text,
+                },
+                AwaitsReport: row == current
+                    && row.State is { HasReport: false, Stage: not RowStage.Untracked },
+                AwaitsCycle: RowKind.Joined.Includes(row.State)
             ),
         ];
     }

@@ -11,7 +11,9 @@ internal sealed class OutcomeCounts(PredictionSession session, JoinContext conte
         List<QualityChange> changes = [];
         foreach (
             var version in changed
-                .Where(row => (row.Stored.Window ?? row.State.Window) is not null)
+                .Where(row =>
+                    (row.Stored.Window ?? row.State.Window) is not null && row.Prediction.IsServed
+                )
                 .GroupBy(row => row.Request.Version)
         )
         {
