@@ -236,19 +236,11 @@ internal sealed partial class FeatureSnapshotGrain(
                     - (TopicPosition.TryParse(view.Next ?? "", out var next) ? next.Next.Sum() : 0);
                 if (newEvents >= MaxBufferedEvents || (newEvents > 0 && age >= MaxBufferTime))
                     return true;
-
-                // A version that only adds events has nothing that the silos have not buffered.
-                return await GrainFactory
-                        .GetGrain<IDatasetGrain>(dataset)
-                        .DescribeVersionAsync(null, CancellationToken.None)
-                        is { } latest
-                    && latest.Id != view.Table
-                    && latest.Source != TopicTables.SourceOf(topic);
             }
-            var existing = await GrainFactory
-                .GetGrain<IDatasetGrain>(dataset)
-                .GetAsync(CancellationToken.None);
-            return existing is not null && existing.LatestVersion != view.Table?.Version;
+            return await new ReplacedTables(GrainFactory, projects, time).IsReplacedAsync(
+                view,
+                CancellationToken.None
+            );
         }
         catch (NotFoundException)
         {

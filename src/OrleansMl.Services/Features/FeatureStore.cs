@@ -37,6 +37,7 @@ public sealed partial class FeatureStore(
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxSnapshotLag = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RecentAge = TimeSpan.FromMinutes(10);
     private readonly Lock _lock = new();
     private volatile ServedFeatures? _current;
     private Task<ServedFeatures>? _first;
@@ -134,6 +135,19 @@ public sealed partial class FeatureStore(
                 "This silo is stopping, and reads no more events. Try again."
             )
             : await GetAsync(features, cancellationToken);
+    }
+
+    /// <summary>
+    /// Waits for what was published before a recent time. An earlier publication has arrived, unless there is an outage, during which
+    /// the silo must keep serving.
+    /// </summary>
+    internal async ValueTask CatchUpAsync(
+        DateTimeOffset publishedBefore,
+        CancellationToken cancellationToken
+    )
+    {
+        if (time.GetUtcNow() - publishedBefore < RecentAge)
+            await CatchUpAsync(cancellationToken);
     }
 
     /// <inheritdoc/>

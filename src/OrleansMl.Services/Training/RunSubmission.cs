@@ -18,6 +18,7 @@ using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Features;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
@@ -130,6 +131,19 @@ public sealed class RunSubmission(
                 "The sanity check is not available for online or differentially private training. Submit the run without it."
             );
 
+        // The new version must be served the features that it learns, from its first prediction on.
+        await new ReplacedTables(grains, projects, time).PublishAsync(
+            config.Model,
+            config.Features.Count == 0
+                ? []
+                :
+                [
+                    .. spec.Data!.Inputs.Select(input => input.Feature?.View)
+                        .OfType<string>()
+                        .Distinct(),
+                ],
+            cancellationToken
+        );
         var inputWarnings = await GetInputWarningsAsync(
             config,
             spec.Data?.Source ?? spec.Dataset,

@@ -94,6 +94,51 @@ public sealed class TypedWindowTests(CasesSilo silo) : TypedTest(silo)
     }
 
     [Fact]
+    public async Task Each_training_serves_its_own_history_from_its_first_prediction()
+    {
+        // The third training returns to the rows of the first.
+        foreach (var (training, count) in new[] { 5, 2, 5 }.Index())
+        {
+            var model = await Grains.TrainAsync(
+                [
+                    .. Orders(count, customer: 77),
+                    .. Enumerable.Range(100, 40).SelectMany(customer => Orders(7, customer)),
+                ],
+                order => order.Earlier,
+                "windows-replaced",
+                new TrainingOptions<Order>
+                {
+                    Key = order => order.Number,
+                    Time = order => order.At,
+                    Ignore = [order => order.CustomerId, order => order.At],
+                    Windows = [new(order => order.CustomerId, Week)],
+                    Iterations = 100 + training,
+                    AlwaysPromote = true,
+                },
+                Cancel
+            );
+
+            // Rows of the same time are not in each other's windows.
+            var prediction = await model.PredictAsync(
+                new(training, 77, Start.AddDays(1), 5),
+                Cancel
+            );
+            Assert.Equal(count, prediction.Value);
+        }
+
+        static IEnumerable<Order> Orders(int count, int customer) =>
+            Enumerable
+                .Range(0, count)
+                .Select(i => new Order(
+                    (10 * customer) + i,
+                    customer,
+                    Start.AddHours(i),
+                    5,
+                    Earlier: i
+                ));
+    }
+
+    [Fact]
     public async Task An_ignored_key_joins_a_view_and_a_changed_view_trains_again()
     {
         const string Name = "windows-joined";

@@ -104,6 +104,7 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
 
             var dataset = earlier?.Spec.Dataset
                 ?? await ImportAsync(
+                    id,
                     spool,
                     Fingerprints.Of(spool.Hash, options, Format(replaced)),
                     cancellationToken
@@ -138,6 +139,7 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
     private static string Format(int number) => number.ToString(CultureInfo.InvariantCulture);
 
     private async Task<DatasetVersionId> ImportAsync(
+        string run,
         RowSpool spool,
         string hash,
         CancellationToken cancellationToken
@@ -147,7 +149,7 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
             return known;
 
         if (request.BeforeRun is not null)
-            await request.BeforeRun(cancellationToken);
+            await request.BeforeRun(run, cancellationToken);
         var data = await cluster.ImportOnceAsync(
             request.Dataset,
             spool,

@@ -22,7 +22,7 @@ internal sealed record TrainingRequest
     public required Action<ModelDescription> Check { get; init; }
 
     /// <summary>Creates what a new run needs besides its dataset. It is called after the rows were read.</summary>
-    public Func<CancellationToken, Task>? BeforeRun { get; init; }
+    public Func<string, CancellationToken, Task>? BeforeRun { get; init; }
 
     public bool AlwaysPromote { get; init; }
 

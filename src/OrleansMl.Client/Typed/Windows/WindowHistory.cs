@@ -1,6 +1,7 @@
 using System.Net;
 using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Events;
 using static System.FormattableString;
 
@@ -28,7 +29,14 @@ internal sealed class WindowHistory(IClusterCalls cluster, WindowEvents events) 
     }
 
     /// <summary>Stores the events as a dataset.</summary>
-    public Task ImportAsync(string dataset, CancellationToken cancellationToken)
+    public Task ImportAsync(string dataset, CancellationToken cancellationToken) =>
+        ImportAsync(dataset, _spool.Hash, cancellationToken);
+
+    private Task<DatasetManifest> ImportAsync(
+        string dataset,
+        string hash,
+        CancellationToken cancellationToken
+    )
     {
         var rows = Math.Min(_rows, MaxCheckedKeys);
         if (_keys.Count < MinDistinctKeys * rows)
@@ -38,19 +46,14 @@ internal sealed class WindowHistory(IClusterCalls cluster, WindowEvents events) 
                 )
             );
 
-        return cluster.ImportOnceAsync(
-            dataset,
-            _spool,
-            events.Import,
-            _spool.Hash,
-            cancellationToken
-        );
+        return cluster.ImportOnceAsync(dataset, _spool, events.Import, hash, cancellationToken);
     }
 
     /// <summary>Creates or updates the dataset, the topic and the views, and returns once the views can be read.</summary>
-    public async Task DeclareAsync(CancellationToken cancellationToken)
+    /// <param name="run">The training. The views read the latest import, so rows that an earlier training had are imported again.</param>
+    public async Task DeclareAsync(string run, CancellationToken cancellationToken)
     {
-        await ImportAsync(events.Name, cancellationToken);
+        await ImportAsync(events.Name, Fingerprints.Of(_spool.Hash, run), cancellationToken);
 
         // A new history reads the topic from its beginning, which must then still have the events that the windows reach.
         var hours = events.Longest.TotalHours + TopicSpec.Default.RetentionHours;

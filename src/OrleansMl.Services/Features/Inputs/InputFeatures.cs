@@ -128,6 +128,11 @@ internal sealed class InputFeatures(
         [
             .. requirement.Inputs.Select(input => input.Feature?.View).OfType<string>().Distinct(),
         ];
+
+        // The version's training may have replaced the tables of its views.
+        if (used.Count > 0)
+            await store.CatchUpAsync(record.CreatedAt, cancellationToken);
+
         var served = await store.GetAsync(used, cancellationToken);
         Dictionary<string, ModelSignature> encoders = [];
         foreach (var view in used.Select(served.Find))
