@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Delays;
+using OrleansMl.Core.Retraining.Leaks;
 using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Evaluators;
@@ -44,14 +45,29 @@ internal sealed class FirstTable
         _labels = labels;
         Rows = exported;
         Delays = labels?.Delays;
-        if (labels is { Changes: true })
+
+        // All rows have what was set later, so a leak would make every prediction look perfect. A hidden label would excuse it.
+        var leaks = LeakedInput.Find(config, table.Dataset, labels, columns =>
+            [Select(table.Rows, table.Schema, columns)]
+        );
+        var mature = labels is { Changes: true } ? labels : null;
+        if (mature is not null || leaks.Count > 0)
         {
             Rows = dataset.Replace(
                 table.Schema,
-                Read().Select(batch => labels.Apply(batch, exported.Schema)),
-                labels.Splits
+                Read()
+                    .Select(batch =>
+                        leaks.Aggregate(
+                            mature?.Apply(batch, exported.Schema) ?? batch,
+                            (rest, leak) => leak.RemoveFrom(rest, exported.Schema)
+                        )
+                    ),
+                mature?.Splits ?? splits
             );
-            Note = labels.Note;
+            Note = string.Join(
+                ' ',
+                leaks.Select(leak => leak.Note).Prepend(mature?.Note).OfType<string>()
+            );
         }
 
         Labels = Rows
@@ -75,7 +91,7 @@ internal sealed class FirstTable
     /// <inheritdoc cref="MatureLabels.Delays"/>
     public OutcomeDelays? Delays { get; }
 
-    /// <summary>Says which labels were left out or filled in; null if none were.</summary>
+    /// <summary>Says which labels or inputs were left out or filled in; null if none were.</summary>
     public string? Note { get; }
 
     /// <summary>

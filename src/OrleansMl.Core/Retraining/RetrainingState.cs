@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Retraining.Delays;
+using OrleansMl.Core.Retraining.Leaks;
 using OrleansMl.Core.Retraining.Races;
 using OrleansMl.Core.Retraining.Tables;
 
@@ -56,6 +57,9 @@ public sealed record RetrainingState
 
     /// <summary>The last cycle's estimate, or the first table's; null if there is neither.</summary>
     public OutcomeDelays? Delays { get; init; }
+
+    /// <summary>Null until a cycle has seen a training of the user's.</summary>
+    public LeakWatch? Leaks { get; init; }
 
     public ScreenMemory Screen { get; init; } = new();
 

@@ -128,6 +128,12 @@ public sealed record SearchDocument : IUsesResources
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? Model { get; init; }
 
+    /// <inheritdoc cref="TrainingConfig.TrustInputs"/>
+    [Key("With 'targets': passed to the training configurations.", Unset = "none")]
+    [Count(0, 10_000)]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public IReadOnlyList<string> TrustInputs { get; init; } = [];
+
     /// <inheritdoc cref="TrainingConfig.RowClass"/>
     [Key(
         "Set by TrainAsync, and passed to the final model's training configuration.",

@@ -112,6 +112,8 @@ internal sealed class SharedKeys
 
         if (_document.Outcomes is { } outcomes)
             lines.Add($"outcomes: {Write(outcomes)}");
+        if (_document.TrustInputs.Count > 0)
+            lines.Add($"trust_inputs: {Write(_document.TrustInputs)}");
         lines.Add(
             $"input_features: {WriteInputs(omitsTime ? [.. _except, _time!] : _except, text)}"
         );

@@ -14,6 +14,9 @@ public static partial class JoinedRows
     /// <summary>Ends the description of rows that were stripped only of implausible labels.</summary>
     public const string PlausibleSuffix = " with its plausible labels";
 
+    /// <summary>Ends the description of rows that were stripped only of leaked inputs.</summary>
+    public const string LeaksSuffix = " without its leaked inputs";
+
     private const int MaxNamed = 10;
 
     /// <summary>Returns which labels the rows have kept of their source's; null if they have all.</summary>
@@ -22,6 +25,11 @@ public static partial class JoinedRows
         : source.EndsWith(MatureSuffix, StringComparison.Ordinal) ? "mature"
         : source.EndsWith(PlausibleSuffix, StringComparison.Ordinal) ? "plausible"
         : null;
+
+    /// <summary>Checks whether the rows were stripped of some labels or inputs.</summary>
+    public static bool AreStripped(DatasetManifest rows) =>
+        KindOfLabels(rows) is not null
+        || rows?.Source.EndsWith(LeaksSuffix, StringComparison.Ordinal) is true;
 
     /// <summary>Returns the dataset version whose rows were joined; null if the dataset is not a join.</summary>
     public static DatasetVersionId? SourceOf(DatasetManifest rows)

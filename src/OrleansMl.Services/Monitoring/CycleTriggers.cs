@@ -13,7 +13,8 @@ internal sealed partial class CycleTriggers(
     IFlowNotifier flows,
     TimeProvider time,
     ILogger<CycleTriggers> logger,
-    IOutcomeRowStore? store = null
+    IOutcomeRowStore? store = null,
+    IPredictionSamples? samples = null
 )
 {
     // How often predictions that mature by time alone are counted during their waiting time.
@@ -24,10 +25,21 @@ internal sealed partial class CycleTriggers(
 
     private readonly ConcurrentDictionary<string, Activity> _active = new();
     private readonly ConcurrentDictionary<string, Check> _checked = new();
+    private readonly LeakChecks? _leaks =
+        store is null || samples is null ? null : new(store, samples);
 
     /// <summary>Notes that a model may have more rows to learn, now or after some time.</summary>
     public void Note(string model, RetrainingPolicy policy) =>
         _active[model] = new(policy, time.GetUtcNow());
+
+    /// <summary>Notes stored predictions. They may get the default outcome, or show a leaked input before any outcome does.</summary>
+    public void NotePredictions(string model, RetrainingPolicy policy, int version, int rows)
+    {
+        if (_leaks?.Count(model, version, rows) is true)
+            NoteCycle(model, policy);
+        else if (policy.DefaultOutcome is not null)
+            Note(model, policy);
+    }
 
     /// <summary>Notes that a cycle has ended or failed, which changes when the next one is due.</summary>
     public void NoteCycle(string model, RetrainingPolicy policy)
@@ -91,6 +103,9 @@ internal sealed partial class CycleTriggers(
             try
             {
                 var state = await store!.GetStateAsync(model, cancellationToken);
+                if (_leaks is not null)
+                    state = await _leaks.CheckIfDueAsync(model, state, cancellationToken);
+
                 var cycle = await FindDueAsync(model, activity.Policy, state, cancellationToken);
                 if (cycle is not null && cycle != last?.Cycle)
                     await flows.NotifyAsync(Notices.Outcomes(model), cancellationToken);
@@ -138,7 +153,8 @@ internal sealed partial class CycleTriggers(
         var collecting = state.Collecting;
         var isDue = collecting.RetryAt is { } retry
             ? now >= retry
-            : await CountAsync(model, policy, state, needed, cancellationToken) >= needed;
+            : state.Leaks is { IsDue: true }
+                || await CountAsync(model, policy, state, needed, cancellationToken) >= needed;
         if (!isDue)
             return null;
 

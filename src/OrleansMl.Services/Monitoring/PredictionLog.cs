@@ -391,8 +391,8 @@ internal sealed partial class PredictionLog(
         // A retry after an unconfirmed commit skips the existing rows.
         await store.AddAsync(model, policy.WindowSeconds, rows, cancellationToken);
         _retention.Count(model, newest, rows.Count);
-        if (QualityPolicies.RetrainingOf(newest) is { DefaultOutcome: not null } retraining)
-            cycles.Note(model, retraining);
+        if (QualityPolicies.RetrainingOf(newest) is { } retraining)
+            cycles.NotePredictions(model, retraining, rows[^1].Version, rows.Count);
     }
 
     [LoggerMessage(

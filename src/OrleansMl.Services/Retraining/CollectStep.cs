@@ -15,6 +15,7 @@ internal sealed class CollectStep(
     Cycles cycles,
     IOutcomeRowStore store,
     FirstRows firstRows,
+    LeakRemoval leaks,
     OutcomeDatasets datasets,
     ProvisionalRows provisional,
     RowCorrections corrections,
@@ -41,7 +42,8 @@ internal sealed class CollectStep(
     )
     {
         (cycle, var rows, var copied) = await firstRows.PrepareAsync(cycle, stop);
-        List<string?> notes = [copied];
+        (cycle, rows, var leaked) = await leaks.RunAsync(cycle, rows, stop);
+        List<string?> notes = [copied, .. leaked];
         if (cycle.State.Accepts)
         {
             (cycle, rows, var accepted) = await heldRows.AcceptAsync(cycle, rows, stop);

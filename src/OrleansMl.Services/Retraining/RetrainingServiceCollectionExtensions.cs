@@ -17,6 +17,7 @@ internal static class RetrainingServiceCollectionExtensions
             .AddSingleton<TablePlanner>()
             .AddSingleton<TablePredictions>()
             .AddSingleton<ProvisionalRows>()
+            .AddSingleton<LeakRemoval>()
             .AddSingleton<HeldRows>()
             .AddSingleton<RowCorrections>()
             .AddSingleton<OutcomeChecks>()

@@ -69,7 +69,13 @@ public sealed class SearchSetup(
                 cancellationToken
             ),
         };
-        var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
+        var data = await resolver.ResolveTrainingAsync(
+            config with
+            {
+                RowClass = document.RowClass,
+            },
+            cancellationToken
+        );
         var dataset = data.AsSource();
         var time = await detection.FindAsync(document, dataset, cancellationToken);
         var begun = await encoders.UseAsync(

@@ -62,6 +62,35 @@ public sealed class LoopReplayTests : IDisposable
     }
 
     [Fact]
+    public void The_open_rows_of_the_first_table_are_learned_and_a_leaked_input_is_not()
+    {
+        // No later label ever arrives, and each open row is true.
+        var (result, rows) = _bench.Run(
+            Table()
+                .Number("refund", row => IsTrue(row) ? 1 + row : 0)
+                .Boolean("y", row => IsTrue(row))
+                .Date("known", row => Day(
+                        row < 500 ? row / RowsPerDay
+                        : row < FirstRow ? 45
+                        : null
+                    )),
+            TenDays
+        );
+
+        Assert.Equal(0.5, rows[0].Constant, 0.1);
+        Assert.Equal(
+            Enumerable.Range(0, FirstRow).Average(row => IsTrue(row) ? 1 : 0),
+            rows[^1].Constant,
+            0.02
+        );
+        Assert.Contains(result.Notes, note =>
+            note.Contains("'refund' is left out", StringComparison.Ordinal)
+        );
+
+        bool IsTrue(int row) => row is >= 500 and < FirstRow || _x[row] + _noise[row] > 0;
+    }
+
+    [Fact]
     public void The_first_update_doubts_a_training_whose_pattern_has_ended()
     {
         // The input decides the first table's class, and says nothing afterwards.

@@ -161,9 +161,10 @@ public sealed class OutcomeCollection
         return new(schema, batch, rows.Aggregate(0L, (sum, row) => unchecked(sum + Digest(row))));
     }
 
-    // The open rows of a table are only the slow ones of their time.
-    private static bool IsFair(OutcomeRow row) =>
-        row.Prediction.Reference is not LoggedPrediction.OfOpenRow;
+    // The open rows of a table are only the slow ones of their time, and a version with a leaked input has predicted nonsense.
+    private bool IsFair(OutcomeRow row) =>
+        row.Prediction.Reference is not LoggedPrediction.OfOpenRow
+        && !(row.Prediction.At < _state.Leaks?.RemovedAt);
 
     private static long Digest(OutcomeRow row) =>
         unchecked(

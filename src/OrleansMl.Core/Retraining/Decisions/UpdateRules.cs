@@ -56,9 +56,16 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
 
     /// <summary>The sentence on a flaw for which the cycle trains from scratch, or null.</summary>
     public string? Note =>
-        Flaw is VersionFlaw.None
-            ? null
-            : $"Trained from scratch, because {cycle.Champion.Version.Id} has learned {(Flaw is VersionFlaw.ErasedRows ? "rows that were erased" : "labels that were corrected")}.";
+        Flaw switch
+        {
+            VersionFlaw.ErasedRows => "rows that were erased",
+            VersionFlaw.CorrectedLabels => "labels that were corrected",
+            VersionFlaw.LeakedInputs => "an input that requests do not have",
+            _ => null,
+        }
+            is { } learned
+            ? $"Trained from scratch, because {cycle.Champion.Version.Id} has learned {learned}."
+            : null;
 
     private VersionFlaw Flaw => FindFlaw(cycle.Champion.Version, HasErasedRows);
 
@@ -119,7 +126,7 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
         var needsRepair =
             Flaw is not VersionFlaw.None
             && rows.Id.Version > tried
-            && OutcomeColumns.CountOutcomes(rows) > 0;
+            && (Flaw is VersionFlaw.LeakedInputs || OutcomeColumns.CountOutcomes(rows) > 0);
 
         var hasNewOpenRows =
             OpenRows > 0
@@ -185,7 +192,8 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
     private long CountAdded(int after) => rows.AddedAfter(after).Sum(range => range.Rows);
 
     private VersionFlaw FindFlaw(ModelVersionSnapshot version, bool hasErasedRows) =>
-        version.Lineage.Dataset!.Value.Name != cycle.Dataset ? VersionFlaw.None
+        version.CreatedAt < cycle.State.Leaks?.RemovedAt ? VersionFlaw.LeakedInputs
+        : version.Lineage.Dataset!.Value.Name != cycle.Dataset ? VersionFlaw.None
         : hasErasedRows ? VersionFlaw.ErasedRows
         : cycle.State.CorrectedAt > (version.Judged?.AsOf ?? version.CreatedAt)
             ? VersionFlaw.CorrectedLabels

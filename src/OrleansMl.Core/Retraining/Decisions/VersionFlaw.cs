@@ -6,4 +6,5 @@ public enum VersionFlaw
     None,
     ErasedRows,
     CorrectedLabels,
+    LeakedInputs,
 }

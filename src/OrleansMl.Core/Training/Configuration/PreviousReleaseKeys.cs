@@ -18,6 +18,7 @@ public static class PreviousReleaseKeys
         "promotion.if",
         "trees.feature_fraction_bynode",
         "trees.max_cat_to_onehot",
+        "trust_inputs",
         "trust_split",
     ];
 

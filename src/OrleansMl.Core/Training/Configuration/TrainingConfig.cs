@@ -124,6 +124,15 @@ public sealed record TrainingConfig : IUsesResources
     )]
     public bool TrustSplit { get; init; }
 
+    /// <summary>The inputs that are never taken for leaks.</summary>
+    [Key(
+        "Columns that are known at prediction time, although they look as if they were set with the outcome. TrainAsync, backtests and continuous training then keep them as inputs.",
+        Unset = "none"
+    )]
+    [Count(0, 10_000)]
+    [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
+    public IReadOnlyList<string> TrustInputs { get; init; } = [];
+
     /// <summary>Checkpoint frequency and retention.</summary>
     [Key("When checkpoints are saved.")]
     public CheckpointConfig Checkpoints { get; init; } = new();

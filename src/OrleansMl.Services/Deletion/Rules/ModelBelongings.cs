@@ -106,7 +106,7 @@ internal sealed partial class ModelBelongings(IGrainFactory grains)
                 rows.Origin is not { Datasets.Count: > 0, LabelingInputs: null, ScreenedFrom: null }
             )
                 return false;
-            isDerived |= JoinedRows.KindOfLabels(rows) is not null;
+            isDerived |= JoinedRows.AreStripped(rows);
         }
 
         var versions = grains.GetGrain<IModelGrain>(model);

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Retraining.Leaks;
 using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
@@ -19,7 +20,8 @@ namespace OrleansMl.Services.Features.Inputs;
 
 /// <summary>
 /// Stores a table with its <see cref="MatureLabels"/> and without its <see cref="ImplausibleLabels"/> as a derived dataset version, like a
-/// join. Every model family, a search's trials, a promotion's comparison and the loop's copy then read the same labels.
+/// join. Every model family, a search's trials, a promotion's comparison and the loop's copy then read the same labels. The rows of an
+/// application's class also lose each <see cref="LeakedInput"/>, because nobody has chosen those columns.
 /// </summary>
 public sealed class LearnableRows(
     IGrainFactory grains,
@@ -46,7 +48,7 @@ public sealed class LearnableRows(
             cancellationToken
         );
 
-    /// <summary>Returns the rows to train on, which are the table's own unless a label changes.</summary>
+    /// <summary>Returns the rows to train on, which are the table's own unless a label or an input changes.</summary>
     /// <exception cref="InvalidInputException">The keys of <c>outcomes</c> do not fit the table, or the derived dataset's name is taken.</exception>
     internal async Task<DatasetManifest> GetAsync(
         TrainingConfig config,
@@ -55,14 +57,22 @@ public sealed class LearnableRows(
     )
     {
         var source = table.AsSource();
-        var mature = await FindLabelsAsync(config, source, cancellationToken)
-            is { Changes: true } labels
-            ? labels
-            : null;
+        var labels = await FindLabelsAsync(config, source, cancellationToken);
+        var mature = labels is { Changes: true } ? labels : null;
+        var leaks = config.RowClass is null
+            ? []
+            : await DedicatedThread.RunAsync(
+                () =>
+                    LeakedInput.Find(config, source, labels, columns =>
+                        reader.Read(source, columns, cancellationToken)
+                    ),
+                cancellationToken
+            );
         var implausible = await FindImplausibleAsync(config, source, cancellationToken);
         List<string> notes =
         [
             .. implausible.Select(each => each.Note).Prepend(mature?.Note).OfType<string>(),
+            .. leaks.Select(leak => leak.Note),
         ];
         if (notes.Count == 0)
             return table.Rows;
@@ -94,7 +104,7 @@ public sealed class LearnableRows(
         }
 
         using var writes = new ArtifactWriteScope();
-        var commit = await WriteAsync(source, mature, implausible, cancellationToken);
+        var commit = await WriteAsync(source, mature, implausible, leaks, cancellationToken);
         var join = table.Rows.Id == table.Source ? null : table.Rows;
         commit = commit with
         {
@@ -133,13 +143,16 @@ public sealed class LearnableRows(
         DatasetManifest source,
         MatureLabels? mature,
         IReadOnlyList<ImplausibleLabels> implausible,
+        IReadOnlyList<LeakedInput> leaks,
         CancellationToken cancellationToken
     )
     {
         List<DatasetColumn> schema =
         [
             .. source.Schema.Select(column =>
-                column.Name == mature?.Column || implausible.Any(each => each.Column == column.Name)
+                column.Name == mature?.Column
+                || implausible.Any(each => each.Column == column.Name)
+                || leaks.Any(leak => leak.Column == column.Name)
                     ? column with
                     {
                         Nullable = true,
@@ -158,6 +171,10 @@ public sealed class LearnableRows(
                 written.Add(copy.WithRuns(copy.GetRuns().Select(AsDerived)));
         }
 
+        var suffix =
+            mature is not null ? JoinedRows.MatureSuffix
+            : implausible.Count > 0 ? JoinedRows.PlausibleSuffix
+            : JoinedRows.LeaksSuffix;
         return new()
         {
             CommandId = $"labels-{Guid.NewGuid():N}",
@@ -165,8 +182,7 @@ public sealed class LearnableRows(
             NewShards = written,
             Splits = mature?.Splits ?? source.Splits,
             Statistics = statistics.ToStatistics(),
-            Source =
-                $"{source.Id}{(mature is null ? JoinedRows.PlausibleSuffix : JoinedRows.MatureSuffix)}",
+            Source = $"{source.Id}{suffix}",
             ImagePacks = source.ImagePacks,
             Form = source.Form,
         };
@@ -177,6 +193,7 @@ public sealed class LearnableRows(
                 mature?.Apply(batch, schema) ?? batch,
                 (rows, labels) => labels.RemoveFrom(rows, schema)
             );
+            changed = leaks.Aggregate(changed, (rows, leak) => leak.RemoveFrom(rows, schema));
             statistics.Add(changed);
             return changed;
         }
