@@ -41,7 +41,15 @@ public static class OutcomeBatches
                 && cells.Exists(cell =>
                     ValueText.ToNumber(cell ?? "") is { } number && !double.IsInteger(number)
                 );
-            schema.Add(isWidened ? column with { Kind = ColumnKind.Number } : column);
+            schema.Add(
+                isWidened ? column with { Kind = ColumnKind.Number }
+                : column is { Kind: ColumnKind.Vector, Shape: [] }
+                    ? column with
+                    {
+                        Shape = [MeasureVector(cells)],
+                    }
+                : column
+            );
             columns.Add(ToColumn(schema[^1], cells));
         }
 
@@ -166,6 +174,10 @@ public static class OutcomeBatches
 
         return values;
     }
+
+    // A model without training rows declares no length.
+    private static int MeasureVector(List<string?> cells) =>
+        (cells.Find(cell => cell is not null)?.Count(letter => letter == ',') ?? 0) + 1;
 
     // A join gives an unknown key zeros too.
     private static float[] ToVector(string? cell, int length) =>

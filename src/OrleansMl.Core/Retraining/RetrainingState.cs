@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Retraining.Delays;
 using OrleansMl.Core.Retraining.Leaks;
 using OrleansMl.Core.Retraining.Races;
+using OrleansMl.Core.Retraining.Rules;
 using OrleansMl.Core.Retraining.Tables;
 
 namespace OrleansMl.Core.Retraining;
@@ -79,6 +80,11 @@ public sealed record RetrainingState
     public AlertSnapshot? StalledAlert { get; init; }
 
     public RaceState Race { get; init; } = new();
+
+    public RuleState Rule { get; init; } = new();
+
+    /// <summary>The rows of the dataset when a cycle last trained from scratch because they had multiplied, or to challenge a rule.</summary>
+    public long TrainedRows { get; init; }
 
     /// <summary>The size of the corrections since <see cref="CorrectedAt"/>, in ordinary rows.</summary>
     public double Corrections { get; init; }

@@ -11,6 +11,9 @@ public readonly record struct StoredCase(OutcomeCase Case)
     /// <summary>The reference of its prediction, which marks the rows of a table.</summary>
     public string? Reference { get; init; }
 
+    /// <summary>The version that made its prediction.</summary>
+    public int Version { get; init; }
+
     /// <summary>Whether its label is the default outcome, which nobody reported.</summary>
     public bool IsDefault { get; init; }
 

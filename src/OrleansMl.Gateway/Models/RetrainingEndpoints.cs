@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
@@ -41,6 +42,13 @@ internal static class RetrainingEndpoints
             .WithName("startModelRetraining")
             .WithSummary("Turn continuous training on, or change its settings")
             .Accepts<RetrainingPolicy>("application/json");
+        retraining
+            .MapPut("/{model}/retraining/rule", RegisterRuleAsync)
+            .Needs(OperationAccess.ControlRetraining)
+            .Audited("model.retraining.rule", "model", "model")
+            .WithName("registerModelRule")
+            .WithSummary("Serve an application's rule until a model beats it")
+            .Accepts<RuleRegistration>("application/json");
         retraining
             .MapDelete("/{model}/retraining", StopAsync)
             .Needs(OperationAccess.ControlRetraining)
@@ -83,6 +91,20 @@ internal static class RetrainingEndpoints
         var status = await grain.StartAsync(policy, Caller.Name(context), context.RequestAborted);
         modelRoutes.Invalidate(model);
         return status;
+    }
+
+    private static async Task<ModelVersionSnapshot> RegisterRuleAsync(
+        string model,
+        ModelRoutes modelRoutes,
+        HttpContext context
+    )
+    {
+        var rule = await RequestBodies.ReadJsonAsync<RuleRegistration>(context);
+        var version = await context
+            .Grain<IModelRetrainingGrain>(model)
+            .RegisterRuleAsync(rule, Caller.Name(context), context.RequestAborted);
+        modelRoutes.Invalidate(model);
+        return version;
     }
 
     private static async Task<RetrainingStatus> StopAsync(string model, HttpContext context)

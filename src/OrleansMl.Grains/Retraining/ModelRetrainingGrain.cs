@@ -1,8 +1,10 @@
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Retraining;
 using OrleansMl.Services.Retraining.Reporting;
+using OrleansMl.Services.Retraining.Rules;
 
 namespace OrleansMl.Grains.Retraining;
 
@@ -10,6 +12,7 @@ namespace OrleansMl.Grains.Retraining;
 [GrainType("model-retraining")]
 internal sealed class ModelRetrainingGrain(
     RetrainingSwitch changes,
+    RuleRegistrar rules,
     RetrainingStatuses statuses,
     RetrainingReports reports
 ) : Grain, IModelRetrainingGrain
@@ -39,6 +42,12 @@ internal sealed class ModelRetrainingGrain(
         );
         return await statuses.GetAsync(Model, run, cancellationToken);
     }
+
+    public Task<ModelVersionSnapshot> RegisterRuleAsync(
+        RuleRegistration rule,
+        string by,
+        CancellationToken cancellationToken
+    ) => rules.RegisterAsync(Model, rule, ChangeNotes.CallerOr(by), cancellationToken);
 
     public async Task<RetrainingStatus> StopAsync(string by, CancellationToken cancellationToken)
     {

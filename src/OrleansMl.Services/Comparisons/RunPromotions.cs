@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Training.Configuration;
@@ -24,7 +25,8 @@ internal sealed class RunPromotions(
     RoutePush push,
     IProjects projects,
     TimeProvider time,
-    IClusterUpgrade? upgrade = null
+    IClusterUpgrade? upgrade = null,
+    IOutcomeRowStore? loops = null
 )
 {
     private const int MaxAliasConflicts = 10;
@@ -221,6 +223,25 @@ internal sealed class RunPromotions(
                 : await grains
                     .GetGrain<IModelGrain>(model.Name)
                     .GetVersionAsync(number, cancellationToken);
+
+        // A rule has no probabilities to compare, and must be beaten instead of only matched.
+        if (
+            served is { Lineage.IsRule: true }
+            && served.RowClass == version.RowClass
+            && loops is not null
+        )
+        {
+            await loops.ChangeStateAsync(
+                model.Name,
+                state => state with { Rule = state.Rule with { Given = version.Id.Version } },
+                cancellationToken
+            );
+            return new()
+            {
+                State = Rejected,
+                Reason = "continuous training promotes it only if it clearly beats the rule",
+            };
+        }
 
         // Keyed by the revision, because online learning may replace the served version faster than a comparison ends.
         var key = $"{classes.Revision}";

@@ -3,6 +3,7 @@ using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Monitoring;
+using OrleansMl.Services.Retraining.Rules;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Retraining;
@@ -15,6 +16,7 @@ internal sealed class CollectStep(
     Cycles cycles,
     IOutcomeRowStore store,
     FirstRows firstRows,
+    DeclaredRows declared,
     LeakRemoval leaks,
     OutcomeDatasets datasets,
     ProvisionalRows provisional,
@@ -41,8 +43,18 @@ internal sealed class CollectStep(
         CancellationToken stop
     )
     {
-        (cycle, var rows, var copied) = await firstRows.PrepareAsync(cycle, stop);
+        var champion = cycle.Champion;
+        cycle = cycle with
+        {
+            Champion = await declared.FindTrainingAsync(champion, cycle.State, stop),
+        };
+        (cycle, var rows, var copied) = await (
+            cycle.Champion.Version.Lineage.Dataset is null
+                ? declared.PrepareAsync(cycle, stop)
+                : firstRows.PrepareAsync(cycle, stop)
+        );
         (cycle, rows, var leaked) = await leaks.RunAsync(cycle, rows, stop);
+        cycle = cycle with { Champion = champion };
         List<string?> notes = [copied, .. leaked];
         if (cycle.State.Accepts)
         {

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
@@ -118,7 +119,13 @@ internal sealed class FirstRows(
             .Select(part =>
                 part with
                 {
-                    Schema = [.. part.Schema.Where(column => !OutcomeColumns.IsOwn(column.Name))],
+                    Schema =
+                    [
+                        .. part.Schema.Where(column =>
+                            !OutcomeColumns.IsOwn(column.Name)
+                            || column.Name == RetrainingPolicy.RuleColumn
+                        ),
+                    ],
                     Change = plan.Changes || labels is { Changes: true } ? Change : null,
                 }
             );

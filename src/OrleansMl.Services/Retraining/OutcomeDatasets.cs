@@ -106,6 +106,9 @@ internal sealed class OutcomeDatasets(
         CancellationToken cancellationToken
     )
     {
+        // An empty table is not stored.
+        if (parent is { Shards: [] })
+            parent = null;
         if (parent is not null && !OutcomeColumns.AreSame(parent.Schema, schema))
             parent = await RewriteAsync(
                 name,

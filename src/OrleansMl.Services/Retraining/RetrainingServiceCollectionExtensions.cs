@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Flows;
+using OrleansMl.Services.Retraining.Rules;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -18,6 +19,9 @@ internal static class RetrainingServiceCollectionExtensions
             .AddSingleton<TablePredictions>()
             .AddSingleton<ProvisionalRows>()
             .AddSingleton<LeakRemoval>()
+            .AddSingleton<DeclaredRows>()
+            .AddSingleton<RuleRegistrar>()
+            .AddSingleton<RuleChallenges>()
             .AddSingleton<HeldRows>()
             .AddSingleton<RowCorrections>()
             .AddSingleton<OutcomeChecks>()

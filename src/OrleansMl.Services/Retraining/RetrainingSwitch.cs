@@ -1,3 +1,4 @@
+using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Flows;
@@ -8,10 +9,12 @@ using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Retraining.Rules;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -22,8 +25,10 @@ internal sealed class RetrainingSwitch(
     TopicCycles topics,
     IOutcomeRowStore store,
     FirstRows firstRows,
+    DeclaredRows declared,
     TablePredictions cases,
-    TimeProvider time
+    TimeProvider time,
+    IClusterUpgrade? upgrade = null
 )
 {
     /// <summary>Marks a change of the serving policy whose section <c>retraining</c> has been checked.</summary>
@@ -46,7 +51,14 @@ internal sealed class RetrainingSwitch(
         var task = RetrainedTask.Of(served);
         RequireNone(RetrainingPolicyChecks.Problems(policy, task));
 
-        var trained = await firstRows.FindAsync(served, cancellationToken);
+        var training = await declared.FindTrainingAsync(
+            task,
+            await store.GetStateAsync(model, cancellationToken),
+            cancellationToken
+        );
+        var trained = training.Version.Lineage.Dataset is null
+            ? null
+            : await firstRows.FindAsync(training.Version, cancellationToken);
         await RequireFreeNamesAsync(model, cancellationToken);
         await cycles.KeepChampionAsync(model, by, cancellationToken);
         var state = await store.ChangeStateAsync(
@@ -60,17 +72,26 @@ internal sealed class RetrainingSwitch(
         var existing = await flow.GetAsync(cancellationToken)
             ?? await flow.SetAsync(RetrainingFlow.Write(model), by, expected: 0, cancellationToken);
         var next = policy with { Keep = [.. policy.Keep.Union(task.Weights)], IsStopped = false };
+
+        // A silo of the previous release would reject the requests that have these columns.
+        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+            next = next with { HasRule = false, CandidateInputs = null, Classes = null };
+
         var before = await ChangePolicyAsync(model, _ => next, by, cancellationToken);
         if (before is not { IsStopped: false } && existing.IsPaused)
             await flow.PauseAsync(paused: false, cancellationToken);
 
-        var hasCases = await cases.RequestAsync(task, trained, next.Key, cancellationToken);
+        var hasCases =
+            trained is not null
+            && await cases.RequestAsync(training, trained, next.Key, cancellationToken);
         var isCurrent =
             !hasCases
             && AreEqual(before, next)
             && (
-                served.Lineage.Dataset == state.Source
-                || served.Lineage.Dataset!.Value.Name == RetrainingNames.Dataset(model)
+                trained is null
+                    ? state.Schema.Version == served.Id.Version
+                    : trained.Id == state.Source
+                        || trained.Id.Name == RetrainingNames.Dataset(model)
             );
         return isCurrent
             ? null
@@ -248,8 +269,8 @@ internal sealed class RetrainingSwitch(
 
     private static bool AreEqual(RetrainingPolicy? one, RetrainingPolicy other) =>
         one is not null
-        && one with { Keep = other.Keep } == other
-        && one.Keep.SequenceEqual(other.Keep);
+        && JsonSerializer.Serialize(one, ContractsJson.Options)
+            == JsonSerializer.Serialize(other, ContractsJson.Options);
 
     private IFlowGrain FlowOf(string model) =>
         grains.GetGrain<IFlowGrain>(RetrainingNames.Flow(model));

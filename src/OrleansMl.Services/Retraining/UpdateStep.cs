@@ -8,6 +8,7 @@ using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Retraining.Races;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Flows;
+using OrleansMl.Services.Retraining.Rules;
 using static System.FormattableString;
 
 namespace OrleansMl.Services.Retraining;
@@ -19,6 +20,8 @@ internal sealed class UpdateStep(
     OutcomeDatasets datasets,
     CycleTrainings trainings,
     RaceScoring race,
+    RuleChallenges challenges,
+    RuleRegistrar registrar,
     ComparedVersions versions,
     TimeProvider time,
     IClusterUpgrade? upgrade = null
@@ -29,6 +32,7 @@ internal sealed class UpdateStep(
 
     private const string ConstantSuffix = "-constant";
     private const string CopySuffix = "-copy";
+    private const string RuleSuffix = "-rule";
 
     public override string Name => RetrainingFlow.Update;
 
@@ -55,7 +59,19 @@ internal sealed class UpdateStep(
                 stop
             );
 
-        var rules = await ReadRulesAsync(call, cycle, stop);
+        if (cycle.Champion.IsRule)
+        {
+            var (winner, note) = await challenges.RunAsync(call, cycle, stop);
+            return winner is null
+                ? Describe(new { trained = false }, [note])
+                : HandOver(cycle, winner, note) with
+                {
+                    By = $"run/{winner.Run}",
+                };
+        }
+
+        if (await ReadRulesAsync(call, cycle, stop) is not { } rules)
+            return Describe(new { trained = false }, ["There are no outcomes to learn yet."]);
         if (!isResumed)
         {
             if (rules.FindObstacle() is { } obstacle)
@@ -108,16 +124,19 @@ internal sealed class UpdateStep(
         return cycle;
     }
 
-    private async Task<UpdateRules> ReadRulesAsync(
+    private async Task<UpdateRules?> ReadRulesAsync(
         StepCall call,
         Cycle cycle,
         CancellationToken stop
     )
     {
-        var rows = await datasets.FindAsync(cycle.Dataset, version: null, stop)
-            ?? throw new InvalidInputException(
-                $"The dataset '{cycle.Dataset}' was not found. Run the step '{RetrainingFlow.Collect}' first."
-            );
+        if (await datasets.FindAsync(cycle.Dataset, version: null, stop) is not { } rows)
+            return cycle.Champion.Version.Lineage.Dataset is null
+                ? null
+                : throw new InvalidInputException(
+                    $"The dataset '{cycle.Dataset}' was not found. Run the step '{RetrainingFlow.Collect}' first."
+                );
+
         var open = cycle.State.OpenVersion is { } version
             ? await datasets.FindAsync(cycle.OpenDataset, version, stop)
             : null;
@@ -150,17 +169,18 @@ internal sealed class UpdateStep(
         CancellationToken stop
     )
     {
-        var champion = rules.Cycle.Champion;
         var start = rules.Continues
-            ? champion.Version.Id
+            ? rules.Cycle.Champion.Version
             : await PrepareBasisAsync(call, rules, stop);
-        return start is { } basis
-            ? CycleConfigs.OfUpdate(champion, rules.Rows, basis, rules.Open)
+
+        // A basis may have chosen other inputs than the champion.
+        return start is not null
+            ? CycleConfigs.OfUpdate(RetrainedTask.Of(start), rules.Rows, start.Id, rules.Open)
             : await trainings.WriteTrainingAsync(rules.Cycle, rules.Rows, stop);
     }
 
     /// <summary>Returns a version that was trained from scratch, and has yet to learn the last rows or the open ones; null if there can be none.</summary>
-    private async Task<ModelVersionId?> PrepareBasisAsync(
+    private async Task<ModelVersionSnapshot?> PrepareBasisAsync(
         StepCall call,
         UpdateRules rules,
         CancellationToken stop
@@ -173,7 +193,7 @@ internal sealed class UpdateStep(
                 is { } basis
             && rules.CanReuse(basis, await datasets.HasErasedRowsAsync(basis, stop))
         )
-            return basis.Id;
+            return basis;
 
         if (
             rules.FindBasisRows() is not { } version
@@ -188,7 +208,9 @@ internal sealed class UpdateStep(
             stop
         );
         await Cycles.ChangeAsync(cycle, state => UpdateRules.RecordBasis(state, trained), stop);
-        return new ModelVersionId(cycle.Model, trained.Version);
+        return await grains
+            .GetGrain<IModelGrain>(cycle.Model)
+            .GetVersionAsync(trained.Version, stop);
     }
 
     private async Task<StepResult> JudgeAsync(
@@ -240,6 +262,15 @@ internal sealed class UpdateStep(
     )
     {
         var cycle = rules.Cycle;
+        if (kind is ReplacementKind.Rule)
+            return candidate.FindFallback(kind)
+                ?? await registrar.CreateFallbackAsync(
+                    call.Id + RuleSuffix,
+                    cycle,
+                    rules.Rows,
+                    call.By,
+                    stop
+                );
         if (kind is ReplacementKind.FirstVersion)
         {
             // The step then starts again, without this rival.

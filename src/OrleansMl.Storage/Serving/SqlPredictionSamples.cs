@@ -36,6 +36,7 @@ internal sealed class SqlPredictionSamples(Database database) : IPredictionSampl
                 )
                 {
                     Reference = row.Request.Reference,
+                    Version = row.Request.Version,
                     LacksKey = row.KeyHash == 0,
                     IsDefault = row.State.IsDefault,
                     IsLeftOut = row.State.Stage is RowStage.Untracked,

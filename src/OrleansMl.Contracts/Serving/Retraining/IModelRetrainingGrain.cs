@@ -47,6 +47,21 @@ public interface IModelRetrainingGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
+    /// <summary>
+    /// Registers a version that stands for an application's rule, and makes it the champion. The model need not exist. If its last rule was
+    /// registered in the same way, that version is returned, and nothing changes.
+    /// </summary>
+    /// <exception cref="InvalidInputException">The configuration or a column is invalid.</exception>
+    /// <exception cref="NotFoundException">A feature view does not exist.</exception>
+    /// <exception cref="ConflictException">An upgrade of the cluster has not been finished.</exception>
+    [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.retraining.rule")]
+    [Alias("RegisterRule")]
+    Task<Models.ModelVersionSnapshot> RegisterRuleAsync(
+        RuleRegistration rule,
+        string by,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Turns continuous training off, and pauses its flow. The rows and versions stay.</summary>
     /// <exception cref="NotFoundException">No such model.</exception>
     [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.retraining.stop")]

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining.Delays;
+using OrleansMl.Core.Retraining.Rules;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Regression;
 
@@ -32,6 +33,12 @@ public sealed class Maturity
         KnownBy = cases.Select(each => each.Case.KnownAt).Append(now).Max()!.Value;
 
         cases = SelectEvidence(cases);
+        cases = RuleCases.Fit(
+            cases,
+            champion,
+            state.Rule,
+            policy.DefaultOutcome is { } label ? (new(label, null), DefaultBefore) : null
+        );
         Unreachable = policy.DefaultOutcome is { } outcome
             ? FindUnreachable(cases, new(outcome, null))
             : Unreachable.None;

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Inputs;
@@ -33,6 +34,9 @@ public sealed class OutcomeCollection
     private const int LastingCycles = 3;
     private const int MinLastingRows = 512;
 
+    // Fewer rows do not show the range of the labels.
+    private const int MinRangeRows = 200;
+
     private const int YoungBlockRows = 128;
     private const int MaxYoungBlocks = 32;
 
@@ -54,7 +58,10 @@ public sealed class OutcomeCollection
         _policy = policy;
         _state = state;
         _dataset = dataset;
-        _plan = ProfileBuilder.Build(champion.Version, dataset, new WatchPolicy()).Sampling;
+        _plan =
+            champion.IsRule || dataset.Rows == 0
+                ? null
+                : ProfileBuilder.Build(champion.Version, dataset, new WatchPolicy()).Sampling;
         CheckedColumns = [.. _plan?.Inputs.Select(input => input.Column) ?? []];
     }
 
@@ -102,15 +109,13 @@ public sealed class OutcomeCollection
     )
     {
         var (schema, batch) = OutcomeBatches.Of(outcomes, _dataset, _champion);
-        var lasting = Math.Max(MinLastingRows, LastingCycles * _state.CountNeeded(_policy));
-        var (reasons, memory) = new OutcomeScreen(
-            _champion,
-            outcomes,
-            _dataset,
-            CreateInputScreen(history, schema, batch),
-            lasting
-        ).Check(_state.Screen);
-        var sound = Thin([.. outcomes.Where((each, row) => reasons[row] is null && IsFair(each))]);
+        var (reasons, memory) = Check(outcomes, history, schema, batch);
+        var sound = Thin([
+            .. outcomes.Where(
+                (each, row) =>
+                    reasons[row] is null && IsFair(each) && IsByRule(each) == _champion.IsRule
+            ),
+        ]);
         var calibration = _state.Calibration.Add(
             _policy,
             [.. sound.Select(row => (row.Prediction, row.Truth!.Value))],
@@ -139,6 +144,7 @@ public sealed class OutcomeCollection
         // Young labels are a selection, which the checks of blocks would misread. While the newest mature rows are held, they are not trusted.
         if (
             young.Count == 0
+            || _champion.IsRule
             || _state.Delays is not { } delays
             || _state is { HeldAlert: not null, Screen.SuspectRows: > 0 }
         )
@@ -149,7 +155,9 @@ public sealed class OutcomeCollection
             _champion,
             _dataset,
             DropBrokenInputs(young, history)
-                .FindAll(row => IsFair(row) && !_state.Schema.IsOutdated(row, _champion))
+                .FindAll(row =>
+                    IsFair(row) && !IsByRule(row) && !_state.Schema.IsOutdated(row, _champion)
+                )
         );
 
         // Without any outcome, the model would only learn its own predictions.
@@ -165,6 +173,56 @@ public sealed class OutcomeCollection
     private bool IsFair(OutcomeRow row) =>
         row.Prediction.Reference is not LoggedPrediction.OfOpenRow
         && !(row.Prediction.At < _state.Leaks?.RemovedAt);
+
+    private bool IsByRule(OutcomeRow row) => _state.Rule.Versions.Contains(row.Prediction.Version);
+
+    // Faults are found by the losses of a model. A rule's say nothing, so only the values of its rows' labels are checked.
+    private (HoldReason?[] Reasons, ScreenMemory Memory) Check(
+        IReadOnlyList<OutcomeRow> outcomes,
+        IReadOnlyList<DatasetBatch> history,
+        IReadOnlyList<DatasetColumn> schema,
+        DatasetBatch batch
+    )
+    {
+        var isModeled = outcomes.Select(row => !_champion.IsRule && !IsByRule(row)).ToArray();
+        int[] modeled = [.. Enumerable.Range(0, outcomes.Count).Where(row => isModeled[row])];
+        var reasons =
+            modeled.Length < outcomes.Count
+            && (_champion.IsBinary || (!_champion.IsClassifier && _dataset.Rows >= MinRangeRows))
+                ? new LabelScreen(_champion, outcomes, _dataset).CheckValues()
+                : new HoldReason?[outcomes.Count];
+        if (modeled.Length == 0)
+            return (reasons, _state.Screen);
+
+        var (found, memory) = new OutcomeScreen(
+            _champion,
+            Array.ConvertAll(modeled, row => outcomes[row]),
+            _dataset,
+            CreateInputScreen(
+                history,
+                schema,
+                BatchRows.Where(batch, schema, row => isModeled[row])
+            ),
+            Math.Max(MinLastingRows, LastingCycles * _state.CountNeeded(_policy))
+        ).Check(_state.Screen);
+        foreach (var (row, reason) in modeled.Zip(found))
+            reasons[row] =
+                reason?.Cause is HoldReason.UnknownLabels && IsExpected(outcomes[row])
+                    ? null
+                    : reason;
+        return (reasons, memory);
+    }
+
+    // A model of few rows lacks the rare classes, which no single cycle would bring often enough.
+    private bool IsExpected(OutcomeRow row) =>
+        !_champion.IsBinary
+        && _champion.SpellLabel(row) is { } label
+        && (
+            _policy.Classes?.Contains(label) is true
+            || _state.Race.Rule.Known.Counts.Any(each =>
+                each.Key == label || each.Value.ContainsKey(label)
+            )
+        );
 
     private static long Digest(OutcomeRow row) =>
         unchecked(

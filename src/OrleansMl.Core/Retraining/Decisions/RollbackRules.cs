@@ -26,6 +26,9 @@ public static class RollbackRules
             cycle.Previous is { } previous
             && previous < champion.Version
             && cycle.Snapshot.IsServable(previous)
+            // The race compares a model with the rule, by the costs of their decisions.
+            && !cycle.State.Rule.Versions.Contains(previous)
+            && !cycle.Champion.IsRule
             && cycle is { Own.IsFallback: false, IsChosenByPerson: false }
             && !AimsAtYoungRows(cycle)
             && rows.AddedAfter(cycle.LearnedThrough).Sum(range => range.Rows) >= MinRows

@@ -21,6 +21,8 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
     // An update gives its rows the last word. So few, compared with the previous update's, would be mostly noise.
     private const double MinBatchFraction = 0.1;
 
+    private const int GrowthFactor = 2;
+
     /// <summary>Whether a person asked for the cycle.</summary>
     public bool IsRequested { get; init; }
 
@@ -46,7 +48,8 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
 
     /// <summary>Whether the champion itself is updated.</summary>
     public bool Continues =>
-        cycle.Champion.Version.Lineage.Dataset!.Value.Name == cycle.Dataset
+        cycle.Champion.Version.Lineage.Dataset?.Name == cycle.Dataset
+        && !IsOutgrown
         && Flaw is VersionFlaw.None
         && !cycle.ServesFallback
         && Defeats is [];
@@ -66,6 +69,16 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
             is { } learned
             ? $"Trained from scratch, because {cycle.Champion.Version.Id} has learned {learned}."
             : null;
+
+    // Updates keep the size, the vocabularies and the columns that were chosen for the rows of the last training from scratch.
+    private bool IsOutgrown =>
+        cycle.Policy is { CandidateInputs: not null } or { HasRule: true }
+        && rows.Rows
+            >= GrowthFactor
+                * Math.Max(
+                    rows.Rows - OutcomeColumns.CountOutcomes(rows),
+                    cycle.State.TrainedRows <= rows.Rows ? cycle.State.TrainedRows : 0
+                );
 
     private VersionFlaw Flaw => FindFlaw(cycle.Champion.Version, HasErasedRows);
 
@@ -111,6 +124,7 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
         Record(state, trained) with
         {
             Progress = state.Progress with { Dataset = trained.Dataset, Open = Open?.Version },
+            TrainedRows = IsOutgrown ? rows.Rows : state.TrainedRows,
         };
 
     /// <summary>Returns why nothing is trained, or null.</summary>
@@ -167,6 +181,7 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
 
         // A fallback can serve for years. The updates that challenge it must not grow without bound, and be judged on recent rows.
         return FindFlaw(basis, hasErasedRows) is VersionFlaw.None
+            && !IsOutgrown
             && added + OpenRows > 0
             && (added <= new Race(cycle).Memory || !(cycle.ServesFallback || Defeats is [_, ..]));
     }
@@ -179,6 +194,7 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
         rows.Parent is { } parent
         && parent >= cycle.State.SourceCopy
         && rows.Shards[^1].SinceVersion == rows.Id.Version
+        && !(IsOutgrown && GrowthFactor * CountAdded(parent) > rows.Rows)
         && (
             CountAdded(parent) >= MinRows
             || IsRequested
@@ -193,7 +209,7 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
 
     private VersionFlaw FindFlaw(ModelVersionSnapshot version, bool hasErasedRows) =>
         version.CreatedAt < cycle.State.Leaks?.RemovedAt ? VersionFlaw.LeakedInputs
-        : version.Lineage.Dataset!.Value.Name != cycle.Dataset ? VersionFlaw.None
+        : version.Lineage.Dataset?.Name != cycle.Dataset ? VersionFlaw.None
         : hasErasedRows ? VersionFlaw.ErasedRows
         : cycle.State.CorrectedAt > (version.Judged?.AsOf ?? version.CreatedAt)
             ? VersionFlaw.CorrectedLabels

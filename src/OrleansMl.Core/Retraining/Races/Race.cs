@@ -39,6 +39,8 @@ public sealed class Race
 
     public RaceLoss Loss { get; }
 
+    public RetrainedTask Task => _cycle.Champion;
+
     /// <summary>The number of later rows after which a row weighs 1/e.</summary>
     public long Memory => Math.Clamp(_cycle.State.Rows / DatasetsPerMemory, MinMemory, MaxMemory);
 
@@ -99,6 +101,7 @@ public sealed class Race
             Constants = Thin([.. constants, constants[^1].Add(task, rows, weighted, now)]),
             AgainstConstant = againstConstant,
             AgainstFirst = againstFirst,
+            Rule = _cycle.Policy.HasRule ? State.Rule.Add(task, sound, Counts, discount) : new(),
         };
 
         PredictedValue ConstantAt(DateTimeOffset time) =>
@@ -117,11 +120,21 @@ public sealed class Race
 
     /// <summary>Returns the rivals that are clearly better, and were better on the newest rows too. The best comes first.</summary>
     public IReadOnlyList<Defeat> FindDefeats() =>
+        _cycle.Champion.IsRule
+            ? []
+            :
+            [
+                .. FindLosses()
+                    .Append(_cycle.Policy.HasRule ? State.Rule.FindDefeat(_cycle.Champion) : null)
+                    .OfType<Defeat>()
+                    .OrderBy(defeat => defeat.Rival / defeat.Served),
+            ];
+
+    private Defeat[] FindLosses() =>
         [
             .. from rival in Rivals
             where rival.Tally.IsStillBehind && rival.Tally.IsLost(Loss)
             let losses = rival.Tally.FindLosses(Loss)!.Value
-            orderby losses.Rival / losses.Served
             select new Defeat(
                 rival.Kind,
                 losses.Served,
@@ -179,6 +192,7 @@ public sealed class Race
                 Since = last.At,
                 AgainstConstant = new(),
                 AgainstFirst = new(),
+                Rule = new() { Known = race.Rule.Known },
                 Promoted = last.To == race.Replacement?.Version ? race.Replacement : null,
             }
             : race;
@@ -205,5 +219,7 @@ public sealed class Race
     }
 
     private bool Counts(OutcomeRow row) =>
-        row.Prediction.IsServed && row.Prediction.At >= State.Since;
+        row.Prediction.IsServed
+        && row.Prediction.At >= State.Since
+        && !_cycle.State.Rule.Versions.Contains(row.Prediction.Version);
 }

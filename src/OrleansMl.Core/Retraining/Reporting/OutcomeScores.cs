@@ -30,7 +30,7 @@ public static class OutcomeScores
                 ? costs.Decide(constant.Predict(cycle.Champion))
                 : null
         );
-        var (ofRule, _) = new KnownRule().Score(
+        var (ofRule, _) = race.State.Rule.Known.Score(
             [
                 .. outcomes.Select(row =>
                     (KnownRule.Find(row.Prediction), row.Truth!.Value, row.Weight)
@@ -49,7 +49,12 @@ public static class OutcomeScores
             var truth = outcome.Truth!.Value;
             var served = outcome.Prediction;
             new RowScores(cell).Weight = race.Loss.WeightOf(outcome);
-            Set(Contender.Served, ProbabilityScaling.Apply(served.Value, calibration));
+            Set(
+                Contender.Served,
+                cycle.State.Rule.Versions.Contains(served.Version)
+                    ? ofRule[row]
+                    : ProbabilityScaling.Apply(served.Value, calibration)
+            );
             Set(Contender.Rule, ofRule[row]);
             Set(Contender.FirstVersion, ofFirst.GetValueOrDefault(row));
             Set(

@@ -1,0 +1,85 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Tables;
+
+namespace OrleansMl.Services.Retraining.Rules;
+
+/// <summary>
+/// Begins a model's dataset of outcomes if its champion, such as an application's rule, has no training rows in this cluster. The champion
+/// then only declares the columns, and the outcomes become the first table.
+/// </summary>
+internal sealed class DeclaredRows(
+    IGrainFactory grains,
+    Cycles cycles,
+    OutcomeDatasets datasets,
+    HeldRows heldRows
+)
+{
+    /// <summary>Returns the training whose rows begin the dataset: the champion, or the user's training that challenges a rule.</summary>
+    public async Task<RetrainedTask> FindTrainingAsync(
+        RetrainedTask champion,
+        RetrainingState state,
+        CancellationToken cancellationToken
+    ) =>
+        state.Rule.FindGiven(champion) is { } number
+        && await grains
+            .GetGrain<IModelGrain>(champion.Version.Id.Name)
+            .GetVersionAsync(number, cancellationToken)
+            is { } given
+        && RetrainedTask.CanUpdate(given)
+            ? RetrainedTask.Of(given)
+            : champion;
+
+    /// <summary>Like <see cref="FirstRows.PrepareAsync"/>, for a champion without training rows. The dataset may be an <see cref="EmptyTable"/>.</summary>
+    public async Task<(Cycle Cycle, DatasetManifest Rows, string? Note)> PrepareAsync(
+        Cycle cycle,
+        CancellationToken cancellationToken
+    )
+    {
+        var champion = cycle.Champion;
+        var rows = await datasets.FindAsync(cycle.Dataset, version: null, cancellationToken);
+        var isNew = cycle.State.Schema.Version != champion.Version.Id.Version;
+        var columns = cycle.State.Schema.Replace(champion, cycle.Policy);
+        if (isNew && rows is not null && columns.Added.Contains(champion.Label))
+        {
+            await heldRows.SetAsideAsync(cycle, rows, cancellationToken);
+            rows = await RewriteAsync(rows.Schema, []);
+        }
+
+        // Earlier rows could not get a vector whose length is still unknown.
+        var declared = EmptyTable
+            .ColumnsOf(champion, rows)
+            .Where(column => rows is null || column is not { Kind: ColumnKind.Vector, Shape: [] });
+        var schema = OutcomeColumns.Of(
+            rows is not null && !isNew
+                ? rows.Schema
+                : [.. declared.UnionBy(rows?.Schema ?? [], column => column.Name)],
+            champion,
+            cycle.Policy,
+            cycle.IsUpgrading
+        );
+        if (rows is not null && !OutcomeColumns.AreSame(rows.Schema, schema))
+            rows = await RewriteAsync(schema, [.. ShardPart.Of(rows)]);
+        if (isNew)
+            cycle = await cycles.ChangeAsync(
+                cycle,
+                state =>
+                    state with
+                    {
+                        Source = null,
+                        SourceCopy = rows is null ? 0 : state.SourceCopy,
+                        Config = champion.Version.Lineage.Config!,
+                        Schema = columns,
+                        Progress = new(),
+                        Screen = new(),
+                        Calibration = new(),
+                    },
+                cancellationToken
+            );
+        return (cycle, rows ?? EmptyTable.Of(cycle.Dataset, schema), null);
+
+        Task<DatasetManifest?> RewriteAsync(IReadOnlyList<DatasetColumn> next, ShardPart[] parts) =>
+            datasets.RewriteAsync(cycle.Dataset, cycle.Model, rows, next, parts, cancellationToken);
+    }
+}
