@@ -72,7 +72,12 @@ internal static class CommandCatalog
             [
                 new(
                     "model",
-                    () => ModelCommand.Build(EvaluateCommand.Build(), FeedbackCommand.Build()),
+                    () =>
+                        ModelCommand.Build(
+                            EvaluateCommand.Build(),
+                            FeedbackCommand.Build(),
+                            ExplainCommand.Build()
+                        ),
                     "Import, evaluate, promote, monitor and export models"
                 ),
                 new("recommend", RecommendCommand.Build, "The best items for a user"),

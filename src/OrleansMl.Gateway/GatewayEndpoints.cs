@@ -82,6 +82,7 @@ public static class GatewayEndpoints
         WatchEndpoints.Map(app);
         PredictEndpoints.Map(app);
         ShapEndpoints.Map(app);
+        StoredPredictionEndpoints.Map(app);
         ForecastEndpoints.Map(app);
         RecommendEndpoints.Map(app);
         RankEndpoints.Map(app);

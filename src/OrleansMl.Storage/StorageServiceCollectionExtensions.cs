@@ -118,6 +118,10 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IOutcomeRowStore, SqlOutcomeRowStore>();
         services.AddSingleton<ILoopHistory, SqlLoopHistory>();
         services.AddSingleton<IPredictionSamples, SqlPredictionSamples>();
+        services.AddSingleton<
+            Core.Retraining.Explanations.IPredictionLookup,
+            SqlPredictionLookup
+        >();
         services.AddSingleton<Blocks.IRowMigration, Serving.Predictions.PredictionMigration>();
         services.AddSingleton<IHistoryStore, SqlHistoryStore>();
         services.AddSingleton<IAuditLog, SqlAuditLog>();

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
+using System.Net;
 using System.Runtime.CompilerServices;
+using OrleansMl.Client;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Typed;
 using OrleansMl.Client.Typed.Continuous;
@@ -24,7 +26,9 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
     : IPredictor<TRow, TLabel>
 {
     private readonly ConcurrentQueue<TRow> _rows = new();
-    private readonly ConcurrentDictionary<string, bool> _ids = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Explanation<TLabel>> _stored = new(
+        StringComparer.Ordinal
+    );
     private readonly ConcurrentDictionary<string, string> _idsByKey = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, TLabel> _outcomes = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, OutcomeReport> _reports = new(
@@ -83,6 +87,34 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
             () => new Explanation<TLabel> { Prediction = Predict([row])[0] },
             cancellationToken
         );
+
+    /// <summary>Returns an earlier prediction with its time and inputs, but without contributions.</summary>
+    [OverloadResolutionPriority(-1)]
+    [SuppressMessage(
+        "ApiDesign",
+        "RS0026",
+        Justification = "The priority keeps existing calls unambiguous."
+    )]
+    public Task<Explanation<TLabel>> ExplainAsync(
+        string? predictionId,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        RunAsync(
+            () =>
+            {
+                PredictionIds.Parse(predictionId, Name);
+                return FindStored(predictionId);
+            },
+            cancellationToken
+        );
+
+    /// <summary>Returns the latest prediction for a key with its time and inputs, but without contributions.</summary>
+    public Task<Explanation<TLabel>> ExplainByKeyAsync(
+        object key,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) => RunAsync(() => FindStored(FindId(key)), cancellationToken);
 
     /// <inheritdoc/>
     public Task<bool> ReportOutcomeAsync(
@@ -163,7 +195,7 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
                         $"{nameof(since)}: expected a time before the period's end."
                     );
 
-                var ids = _ids
+                var ids = _stored
                     .Keys.Where(id =>
                         PredictionIds.Parse(id, Name).Id.Milliseconds is var at
                         && at >= since.ToUnixTimeMilliseconds()
@@ -190,10 +222,18 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
             cancellationToken
         );
 
+    private Explanation<TLabel> FindStored(string? id) =>
+        _stored.GetValueOrDefault(id ?? "")
+        ?? throw new OrleansMlException(
+            HttpStatusCode.NotFound,
+            OrleansMlErrorCodes.NotFound,
+            $"The model '{Name}' has no such stored prediction."
+        );
+
     private string? FindId(object key) =>
         Key is null
             ? throw new InvalidInputException(
-                $"Outcomes of the model '{Name}' cannot be reported by key. Set {nameof(Key)} in the fake."
+                $"Predictions of the model '{Name}' cannot be found by key. Set {nameof(Key)} in the fake."
             )
             : _idsByKey.GetValueOrDefault(OutcomeReports.FormatKey(key));
 
@@ -206,7 +246,7 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
         ArgumentNullException.ThrowIfNull(outcome);
         PredictionIds.Parse(predictionId, Name);
 
-        var isKnown = _ids.ContainsKey(predictionId!);
+        var isKnown = _stored.ContainsKey(predictionId!);
         if (isKnown)
             reported.TryAdd(predictionId!, outcome);
         return isKnown;
@@ -230,10 +270,19 @@ public sealed class FakePredictor<TRow, TLabel>(Func<TRow, TLabel> predict, doub
             Id = $"{id}",
         };
         _rows.Enqueue(row);
-        _ids[prediction.Id] = true;
+        _stored[prediction.Id] = new()
+        {
+            Prediction = AddScores(prediction),
+            At = DateTimeOffset.FromUnixTimeMilliseconds(id.Milliseconds),
+            Inputs = Checks.ReadInputs(row!),
+        };
         if (KeyMember?.Get(row!) is { } key)
             _idsByKey[Cells.ToCategory(key)] = prediction.Id;
+        return _stored[prediction.Id].Prediction;
+    }
 
+    private Prediction<TLabel> AddScores(Prediction<TLabel> prediction)
+    {
         return prediction.Value switch
         {
             bool flag => prediction with

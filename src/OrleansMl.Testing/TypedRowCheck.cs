@@ -74,6 +74,15 @@ internal sealed class TypedRowCheck
         }
     }
 
+    /// <summary>Returns the single values of a checked row as text. They include the label, which a fake does not know.</summary>
+    public Dictionary<string, string?> ReadInputs(object row) =>
+        Inputs
+            .Where(member => member.Kind is not ColumnKind.Vector)
+            .ToDictionary(
+                member => member.Name,
+                member => member.Get(row) is { } value ? Cells.ToCategory(value) : null
+            );
+
     private static double[] ReadVector(RowMember member, object? value, int index)
     {
         var vector = Cells.ToVector(

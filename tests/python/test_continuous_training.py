@@ -203,7 +203,7 @@ def test_an_update_waits_for_approval_and_a_rising_loss_is_an_alert(silo):
 def test_outcomes_outlive_the_version_that_predicted_them(silo, tmp_path):
     loop = Loop(silo, draw(500, 0))
     flow = silo.oml("flow", "print", f"{loop.name}-retraining").stdout
-    (tmp_path / "flow.yaml").write_text(flow.replace("keep: 10", "keep: 2"))
+    (tmp_path / "flow.yaml").write_text(flow.replace("keep: 10", "keep: 2, keep_served: 0"))
     silo.oml("flow", "create", f"{loop.name}-retraining", str(tmp_path / "flow.yaml"))
     pruned = loop.cycle(draw(100, 1)).champion
     run = loop.get(f"/versions/{pruned}")["lineage"]["run"]
@@ -218,6 +218,26 @@ def test_outcomes_outlive_the_version_that_predicted_them(silo, tmp_path):
     assert 1 not in loop.get()["deletedVersions"]
     assert silo.http("GET", f"/api/v1/runs/{run}")[0] == 404
     assert (counts["joined"], status.rows + status.held_rows) == (100, 600)
+
+
+def test_a_former_champion_stays_so_that_its_predictions_can_be_explained(silo, tmp_path):
+    loop = Loop(silo, draw(500, 0), key="order")
+    flow = silo.oml("flow", "print", f"{loop.name}-retraining").stdout
+    (tmp_path / "flow.yaml").write_text(flow.replace("keep: 10", "keep: 2"))
+    silo.oml("flow", "create", f"{loop.name}-retraining", str(tmp_path / "flow.yaml"))
+    former = loop.cycle(draw(100, 1)).champion
+    row = draw(1, 2).assign(order=77)
+    loop.predict(row)
+    for seed in range(3, 7):
+        status = loop.cycle(draw(100, seed))
+
+    why = loop.client.explain_prediction(loop.name, key=77)
+
+    assert status.champion > former + 2
+    assert (why.version, why.notes) == (former, [])
+    assert float(why.inputs.value["a"]) == pytest.approx(row.a.iloc[0])
+    assert why.baseline + why.inputs.contribution.sum() == pytest.approx(why.prediction, abs=1e-4)
+    assert loop.client.explain_prediction(loop.name, why.raw["prediction"]).raw == why.raw
 
 
 def test_positives_alone_wait_for_a_default_and_blocked_rows_get_none(silo):

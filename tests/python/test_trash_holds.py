@@ -129,7 +129,7 @@ def test_a_policy_does_not_delete_again_what_was_restored(silo, project, project
 def test_the_loop_keeps_a_version_that_is_called_by_its_number(silo, tmp_path):
     loop = Loop(silo, draw(500, 0))
     flow = silo.oml("flow", "print", f"{loop.name}-retraining").stdout
-    (tmp_path / "flow.yaml").write_text(flow.replace("keep: 10", "keep: 2"))
+    (tmp_path / "flow.yaml").write_text(flow.replace("keep: 10", "keep: 2, keep_served: 0"))
     silo.oml("flow", "create", f"{loop.name}-retraining", str(tmp_path / "flow.yaml"))
     called = loop.cycle(draw(100, 1)).champion
     loop.client.predict(f"{loop.name}@{called}", draw(1, 0).drop(columns="y"))

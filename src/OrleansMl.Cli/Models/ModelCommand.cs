@@ -14,7 +14,7 @@ namespace OrleansMl.Cli.Models;
 internal static class ModelCommand
 {
     /// <summary>Builds the noun. The verbs that send requests to a served model are passed in, because their code depends on this folder.</summary>
-    public static Command Build(Command evaluate, Command feedback) =>
+    public static Command Build(Command evaluate, Command feedback, Command explain) =>
         new Command("model", "Import, evaluate, promote, serve, monitor and export model versions.")
         {
             List(),
@@ -44,6 +44,7 @@ internal static class ModelCommand
             ModelWatchCommands.Monitoring(),
             ModelWatchCommands.Alerts(),
             feedback,
+            explain,
             ModelFileCommands.Export(),
             BundleCommands.Copy(),
             RemoveCommand.For(

@@ -150,7 +150,7 @@ internal static class PredictCommand
         });
     }
 
-    private static ExplanationMethod ParseMethod(string method) =>
+    public static ExplanationMethod ParseMethod(string method) =>
         method switch
         {
             "occlusion" => ExplanationMethod.Occlusion,

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Effects;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
@@ -291,4 +292,11 @@ public interface IModelsClient
         bool accept = false,
         CancellationToken cancellationToken = default
     );
+
+    /// <inheritdoc cref="ModelsClient.ExplainPredictionAsync"/>
+    Task<PredictionExplanation> ExplainPredictionAsync(
+        string model,
+        StoredPredictionQuery query,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not explain stored predictions.");
 }

@@ -10,6 +10,7 @@ using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Contracts.Serving.Recommendations;
@@ -204,6 +205,16 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
 
     public Task<ErasureReceipt> GetErasureAsync(string id, CancellationToken token) =>
         CallAsync(() => grains.GetGrain<IErasureGrain>(id).GetAsync(token), token);
+
+    public Task<PredictionExplanation> ExplainAsync(
+        string model,
+        StoredPredictionQuery query,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () => grains.GetGrain<IPredictionExplanationGrain>(model).ExplainAsync(query, token),
+            token
+        );
 
     public ILearnerCalls Learner(string topic, string name) =>
         new GrainLearnerCalls(grains.GetGrain<ILearnerGrain>(topic), name);

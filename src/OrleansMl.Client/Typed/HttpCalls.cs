@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Recommendations;
 using OrleansMl.Contracts.Serving.Retraining;
@@ -151,6 +152,12 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
 
     public Task<ErasureReceipt> GetErasureAsync(string id, CancellationToken token) =>
         client.Erasures.GetAsync(id, token);
+
+    public Task<PredictionExplanation> ExplainAsync(
+        string model,
+        StoredPredictionQuery query,
+        CancellationToken token
+    ) => client.Models.ExplainPredictionAsync(model, query, token);
 
     public ILearnerCalls Learner(string topic, string name) =>
         new HttpLearnerCalls(client.Topics.Learner(topic, name));

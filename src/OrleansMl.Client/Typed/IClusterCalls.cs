@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Recommendations;
 using OrleansMl.Contracts.Serving.Retraining;
@@ -98,6 +99,12 @@ internal interface IClusterCalls
     Task<ErasureReceipt> SubmitErasureAsync(ErasureRequest request, CancellationToken token);
 
     Task<ErasureReceipt> GetErasureAsync(string id, CancellationToken token);
+
+    Task<PredictionExplanation> ExplainAsync(
+        string model,
+        StoredPredictionQuery query,
+        CancellationToken token
+    );
 
     ILearnerCalls Learner(string topic, string name);
 

@@ -44,6 +44,39 @@ public interface IPredictor<in TRow, TLabel>
         CancellationToken cancellationToken = default
     );
 
+    /// <summary>
+    /// Explains a stored prediction with the version and the inputs that it had, and stores nothing. If that version was deleted, or a rule
+    /// made the prediction, there are no contributions, and the notes say why. Outside a silo, the caller needs the role backend.
+    /// </summary>
+    /// <param name="predictionId">The prediction's <c>Id</c>.</param>
+    /// <param name="options">The method, the baseline and the class; null for sampled Shapley values against a typical training row.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="InvalidInputException">The ID is null or malformed.</exception>
+    /// <exception cref="OrleansMlException">The prediction has expired or was erased (<c>not_found</c>), or the cluster rejected the call or did not respond.</exception>
+    [OverloadResolutionPriority(-1)]
+    [SuppressMessage(
+        "ApiDesign",
+        "RS0026",
+        Justification = "The priority keeps existing calls unambiguous."
+    )]
+    Task<Explanation<TLabel>> ExplainAsync(
+        string? predictionId,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} stores no predictions.");
+
+    /// <summary>Explains the latest stored prediction for a key, as <c>ExplainAsync</c> does for an ID.</summary>
+    /// <param name="key">The value of the property that continuous training has as its key, such as an order number.</param>
+    /// <param name="options">The method, the baseline and the class; null for sampled Shapley values against a typical training row.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="InvalidInputException">The key is no single value.</exception>
+    /// <exception cref="OrleansMlException">No stored prediction has the key (<c>not_found</c>), or the cluster rejected the call or did not respond.</exception>
+    Task<Explanation<TLabel>> ExplainByKeyAsync(
+        object key,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} stores no predictions.");
+
     /// <summary>Reports the ground truth of a prediction to quality monitoring, canaries and A/B tests. A repeated report counts once.</summary>
     /// <returns>False, with a logged warning, if the report came too late or the prediction was not stored.</returns>
     /// <exception cref="InvalidInputException">The ID is null or malformed.</exception>

@@ -298,6 +298,7 @@ public sealed partial class OrleansMlContext
         {
             CheckTask = checkTask,
             Windows = windows,
+            Routing = RowRouting<TRow>.Of(routingKey),
         };
 
     private VersionSelector CreateSelector<TRow>(

@@ -7,6 +7,7 @@ using OrleansMl.Client.Serving.Typed;
 using OrleansMl.Client.Typed.Continuous;
 using OrleansMl.Client.Typed.Explanations;
 using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Routing;
 using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
@@ -45,6 +46,9 @@ internal sealed partial class Predictor<TRow, TLabel>(
 
     /// <summary>Null unless intervals or calibrated probabilities were requested.</summary>
     public CalibrationCache? Calibration { get; init; }
+
+    /// <summary>Null unless the rows have a routing key.</summary>
+    public RowRouting<TRow>? Routing { get; init; }
 
     /// <summary>Forgets the versions' descriptions, which change with the settings of continuous training.</summary>
     public Task RebindAsync(CancellationToken cancellationToken)
@@ -91,6 +95,45 @@ internal sealed partial class Predictor<TRow, TLabel>(
             cancellationToken
         );
 
+    public async Task<Explanation<TLabel>> ExplainAsync(
+        string? predictionId,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var (id, row) = PredictionIds.Parse(predictionId, name);
+        return await ExplainStoredAsync(
+            new()
+            {
+                Prediction = id,
+                Row = row,
+                Explain = options,
+            },
+            cancellationToken
+        );
+    }
+
+    public async Task<Explanation<TLabel>> ExplainByKeyAsync(
+        object key,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        await ExplainStoredAsync(
+            new() { Key = OutcomeReports.FormatKey(key), Explain = options },
+            cancellationToken
+        );
+
+    private async Task<Explanation<TLabel>> ExplainStoredAsync(
+        StoredPredictionQuery query,
+        CancellationToken cancellationToken
+    )
+    {
+        var stored = await cluster.ExplainAsync(name, query, cancellationToken);
+        var labels = (_current ?? await SelectAsync(cancellationToken)).Binding.Labels;
+        var served = labels.Read(stored.Calibrated ?? stored.Served);
+        return StoredExplanations.Read<TRow, TLabel>(stored, served, label);
+    }
+
     /// <summary>Returns the class's mapping and the reference of its version, for a call that sends no tensors.</summary>
     public async Task<(InputMapping<TRow> Inputs, string? Reference)> ResolveAsync(
         CancellationToken cancellationToken
@@ -102,8 +145,16 @@ internal sealed partial class Predictor<TRow, TLabel>(
 
     /// <summary>Predicts rows with the version that serves the class.</summary>
     /// <param name="read">Builds the result, before the response is released.</param>
-    public async ValueTask<TResult> RunAsync<TResult>(
+    public ValueTask<TResult> RunAsync<TResult>(
         IReadOnlyList<TRow> rows,
+        InferenceParameters parameters,
+        Func<InferenceResponse, InputMapping<TRow>, Prediction<TLabel>[], TResult> read,
+        CancellationToken cancellationToken
+    ) => RunAsync(rows, Routing?.KeyOf(rows), parameters, read, cancellationToken);
+
+    private async ValueTask<TResult> RunAsync<TResult>(
+        IReadOnlyList<TRow> rows,
+        string? key,
         InferenceParameters parameters,
         Func<InferenceResponse, InputMapping<TRow>, Prediction<TLabel>[], TResult> read,
         CancellationToken cancellationToken
@@ -131,7 +182,8 @@ internal sealed partial class Predictor<TRow, TLabel>(
                         Inputs = binding.Extras.AddTo(binding.Inputs.Make(rows, notes), rows),
                         Parameters = parameters,
                     },
-                    pinned ?? selected.Options,
+                    pinned
+                        ?? (key is null ? selected.Options : selected.Options with { Key = key }),
                     cancellationToken
                 );
             }
@@ -203,8 +255,33 @@ internal sealed partial class Predictor<TRow, TLabel>(
         IReadOnlyList<TRow> rows,
         CancellationToken cancellationToken
     ) =>
+        Routing?.KeyOf(rows) is var key && key is KeyedSplit.MixedKeys
+            ? InferMixedAsync(rows, cancellationToken)
+            : InferAsync(rows, key, cancellationToken);
+
+    private ValueTask<Prediction<TLabel>[]> InferMixedAsync(
+        IReadOnlyList<TRow> rows,
+        CancellationToken cancellationToken
+    ) =>
+        Routing!.PredictMixedAsync(
+            rows,
+            (some, key) => InferAsync(some, key, cancellationToken),
+            () =>
+                cluster.Inference.DescribeAsync(
+                    name,
+                    _current?.Options ?? options,
+                    cancellationToken
+                )
+        );
+
+    private ValueTask<Prediction<TLabel>[]> InferAsync(
+        IReadOnlyList<TRow> rows,
+        string? key,
+        CancellationToken cancellationToken
+    ) =>
         RunAsync(
             rows,
+            key,
             InferenceParameters.None,
             static (_, _, predictions) => predictions,
             cancellationToken

@@ -68,6 +68,26 @@ public sealed class TrainedModel<TRow, TLabel> : IPredictor<TRow, TLabel>
     ) => _predictor.ExplainAsync(row, options, cancellationToken);
 
     /// <inheritdoc/>
+    [OverloadResolutionPriority(-1)]
+    [SuppressMessage(
+        "ApiDesign",
+        "RS0026",
+        Justification = "The priority keeps existing calls unambiguous."
+    )]
+    public Task<Explanation<TLabel>> ExplainAsync(
+        string? predictionId,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) => _predictor.ExplainAsync(predictionId, options, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<Explanation<TLabel>> ExplainByKeyAsync(
+        object key,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    ) => _predictor.ExplainByKeyAsync(key, options, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<bool> ReportOutcomeAsync(
         string? predictionId,
         TLabel actual,

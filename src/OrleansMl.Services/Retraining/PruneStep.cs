@@ -1,7 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Explanations;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Retraining.Reporting;
@@ -10,6 +12,7 @@ namespace OrleansMl.Services.Retraining;
 
 /// <summary>Purges the old versions and flow runs that cycles created. Versions that users trained, pinned or gave an alias stay.</summary>
 internal sealed class PruneStep(
+    IGrainFactory grains,
     Cycles cycles,
     IOutcomeRowStore store,
     Lazy<IDeletions> deletions,
@@ -42,6 +45,17 @@ internal sealed class PruneStep(
             model.History.FirstOrDefault(move => move.Alias == Cycles.Champion)?.From,
             known.Progress.Champion == champion.Id.Version ? known.Progress.Basis : null,
         ];
+        if (
+            (await grains.GetGrain<IModelServingGrain>(model.Name).GetAsync(stop)).Policy is
+            { Retraining: not null } policy
+        )
+            needed.UnionWith(
+                ExplainablePeriod
+                    .FindServed(model, policy, Time.GetUtcNow())
+                    .Take(document.KeepServed)
+                    .Cast<int?>()
+            );
+
         List<CycleVersion> pruned =
         [
             .. known.Versions.SkipLast(document.Keep).Where(each => !needed.Contains(each.Version)),

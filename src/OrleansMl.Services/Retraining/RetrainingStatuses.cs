@@ -60,7 +60,12 @@ internal sealed class RetrainingStatuses(
                 cancellationToken
             );
         if (serving.Retraining is not { } policy)
-            return status;
+            return RetrainingFlow.HasStep(flow, RetrainingFlow.LearnEvents)
+                ? status with
+                {
+                    Run = flow!.Run,
+                }
+                : status;
 
         var state = await store.GetStateAsync(model, cancellationToken);
         status = status with

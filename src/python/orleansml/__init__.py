@@ -29,6 +29,7 @@ from .errors import (
     UnavailableError,
 )
 from .evaluation import Evaluation, Promotion
+from .explanation import Explanation
 from .feature_view import FeatureView
 from .labeling import LabeledDataset, Labeling, LabelingAnalysis
 from .learner import Learner
@@ -99,6 +100,7 @@ retrain = _default.retrain
 get_retraining = _default.get_retraining
 get_retraining_report = _default.get_retraining_report
 stop_retraining = _default.stop_retraining
+explain_prediction = _default.explain_prediction
 backtest = _default.backtest
 get_model = _default.get_model
 list_models = _default.list_models
@@ -137,6 +139,7 @@ __all__ = [
     "DeploymentWarning",
     "ErasureReceipt",
     "Evaluation",
+    "Explanation",
     "FeatureView",
     "InvalidInputError",
     "LabeledDataset",
@@ -183,6 +186,7 @@ __all__ = [
     "deploy",
     "erase",
     "evaluate",
+    "explain_prediction",
     "export_adapter",
     "export_bundle",
     "export_dataset",

@@ -8,6 +8,7 @@ from .calls.deletion import DeletionCalls
 from .calls.deployment import DeploymentCalls
 from .calls.erasures import ErasureCalls
 from .calls.experiments import ExperimentCalls
+from .calls.explanations import ExplanationCalls
 from .calls.features import FeatureCalls
 from .calls.labelings import LabelingCalls
 from .calls.learners import LearnerCalls
@@ -25,6 +26,7 @@ class Client(
     DeploymentCalls,
     ErasureCalls,
     ExperimentCalls,
+    ExplanationCalls,
     FeatureCalls,
     LabelingCalls,
     LearnerCalls,

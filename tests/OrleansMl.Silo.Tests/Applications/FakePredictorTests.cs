@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OrleansMl.Client;
 using OrleansMl.Client.Typed;
+using OrleansMl.Client.Typed.Recommendations;
 using OrleansMl.Contracts;
 using OrleansMl.Testing;
 
@@ -71,8 +72,56 @@ public sealed class FakePredictorTests
         Assert.False(await model.ReportOutcomeByKeyAsync("10115", 5, Cancel));
         Assert.True(await model.ReportOutcomeByKeyAsync("01067", 5, Cancel));
         Assert.Equal(5, fake.Outcomes[prediction.Id!]);
+        Assert.Equal(
+            prediction,
+            (await model.ExplainAsync(prediction.Id, null, Cancel)).Prediction
+        );
+        Assert.Equal("01067", (await model.ExplainByKeyAsync("01067", null, Cancel)).Inputs["Zip"]);
+        await Assert.ThrowsAsync<OrleansMlException>(() =>
+            model.ExplainByKeyAsync("10115", null, Cancel)
+        );
         await host.StopAsync(Cancel);
     }
+
+    [Fact]
+    public async Task A_fake_replaces_a_registered_recommender_and_filters_its_lists_as_a_real_one_does()
+    {
+        var fake = new FakeRecommender<int, string>(_ => ["a", "b", "c", "d"])
+        {
+            ForItems = _ => ["a", "b"],
+        };
+        var topic = new FakeTopic<Purchase>();
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder
+            .Services.AddRecommender<Purchase, int, string>(
+                "shop",
+                each => each.Customer,
+                each => each.Sku,
+                _ => []
+            )
+            .AddFakeRecommender("shop", fake)
+            .AddFakeTopic("shop-events", topic);
+        using var host = builder.Build();
+        await host.StartAsync(Cancel);
+        var shop = host.Services.GetRequiredService<IRecommender<int, string>>();
+
+        await shop.WithdrawAsync(["a"], Cancel);
+        var list = await shop.RecommendAsync(7, new() { Top = 1, Exclude = ["b"] }, Cancel);
+        await shop.RestoreAsync(["a"], Cancel);
+
+        Assert.Equal(["c"], list.Items);
+        Assert.Equal(
+            ["b", "z"],
+            (await shop.RecommendAsync(7, new() { Candidates = ["z", "b"] }, Cancel)).Items
+        );
+        Assert.Equal(["a"], (await shop.FindSimilarAsync("b", null, Cancel)).Items);
+        Assert.True(await shop.ReportOutcomeAsync(list.Id, "c", Cancel));
+        Assert.Equal("c", fake.Outcomes[list.Id!]);
+        Assert.Same(topic, host.Services.GetRequiredService<ITopic<Purchase>>());
+        await host.StopAsync(Cancel);
+    }
+
+    private sealed record Purchase(int Customer, string Sku, DateTime At);
 
     private sealed record Row(double Km, string? Zip, float[]? Pixels, float[]? Unused);
 }

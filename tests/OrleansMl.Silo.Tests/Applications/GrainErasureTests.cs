@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
+using OrleansMl.Client;
 using OrleansMl.Client.Typed;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Erasure;
@@ -83,6 +84,10 @@ public sealed class GrainErasureTests
         Assert.Contains(receipt.Erased, place =>
             place.Kind is "topic" && place.Name.StartsWith("late-events-", StringComparison.Ordinal)
         );
+        await Assert.ThrowsAsync<OrleansMlException>(() =>
+            late.ExplainByKeyAsync(300 + Customer, null, Cancel)
+        );
+        Assert.NotEmpty((await late.ExplainByKeyAsync(301 + Customer, null, Cancel)).Contributions);
         Assert.False(await late.ReportOutcomeByKeyAsync(300 + Customer, true, Cancel));
         Assert.True(await late.ReportOutcomeByKeyAsync(301 + Customer, true, Cancel));
         Assert.False((await shop.Model.RecommendAsync(Customer, null, Cancel)).Personalized);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Client.Typed.Explanations;
 using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Retraining;
@@ -46,6 +47,7 @@ internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
         {
             Windows = definition.Columns.Windows?.For(definition.Name),
             Calibration = _calibration,
+            Routing = RowRouting<TRow>.Of(definition.RoutingKey),
         };
         Setup = new(ml, definition.Name, typeof(TRow), _predictor.CheckAsync, SetUpOnceAsync);
     }
@@ -96,6 +98,26 @@ internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
     {
         await Setup.WaitForVersionAsync(cancellationToken);
         return await _predictor.ExplainAsync(row, options, cancellationToken);
+    }
+
+    public async Task<Explanation<TLabel>> ExplainAsync(
+        string? predictionId,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        await Setup.WaitForVersionAsync(cancellationToken);
+        return await _predictor.ExplainAsync(predictionId, options, cancellationToken);
+    }
+
+    public async Task<Explanation<TLabel>> ExplainByKeyAsync(
+        object key,
+        ExplanationRequest? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        await Setup.WaitForVersionAsync(cancellationToken);
+        return await _predictor.ExplainByKeyAsync(key, options, cancellationToken);
     }
 
     public Task<bool> ReportOutcomeAsync(

@@ -10,6 +10,10 @@ internal static class RetrainingAccess
         GET /api/v1/models/{model}/retraining/report
         IModelRetrainingGrain.GetReportAsync
 
+        backend trainer operator admin | own
+        POST /api/v1/models/{model}/predictions/explain
+        IPredictionExplanationGrain.ExplainAsync
+
         operator admin | own
         DELETE /api/v1/models/{model}/retraining
         POST /api/v1/models/{model}/retraining/runs
