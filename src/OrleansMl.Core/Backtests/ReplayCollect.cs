@@ -36,7 +36,7 @@ internal sealed class ReplayCollect(
             Source = first.Rows.Id,
             SourceCopy = model.Outcomes.Replace(schema, WithoutCases()).Id.Version,
             Config = champion.Version.Lineage.Config!,
-            Schema = new TrainedSchema().Replace(champion, model.Policy),
+            Schema = new TrainedSchema().Follow(champion, champion.Version.Id.Version),
             Delays = first.Delays,
         };
         if (model.Policy is not { Interval: null, Calibrate: false })

@@ -8,9 +8,6 @@ public sealed record HoldReason(string Cause, string Message)
     public const string RolledBack = "rolled_back";
     public const string UnknownLabels = "unknown_labels";
 
-    /// <summary>The rows were served before the model gained a column. That is no incident.</summary>
-    public const string EarlierColumns = "earlier_columns";
-
     /// <summary>Checks whether a cause puts the label in doubt, as <c>inverted_labels</c> does.</summary>
     public static bool ConcernsLabel(string? cause) =>
         cause?.EndsWith("_labels", StringComparison.Ordinal) is true;

@@ -91,6 +91,9 @@ public interface IOutcomeRowStore
     /// <summary>Adds to <see cref="RetrainingState.AmbiguousOutcomes"/>.</summary>
     Task CountAmbiguousAsync(string model, int outcomes, CancellationToken cancellationToken);
 
+    /// <summary>Adds to <see cref="RetrainingState.MismatchedOutcomes"/>.</summary>
+    Task CountMismatchedAsync(string model, int outcomes, CancellationToken cancellationToken);
+
     Task<RetrainingState> GetStateAsync(string model, CancellationToken cancellationToken);
 
     /// <summary>Changes the state atomically, and returns the result. The function may be called more than once.</summary>

@@ -17,5 +17,8 @@ public sealed record OutcomeRow(LoggedPrediction Prediction, GroundTruth? Truth,
     /// <summary>Its cell of <see cref="OutcomeColumns.Scores"/>; empty if it was not scored.</summary>
     public ReadOnlyMemory<float> Scores { get; init; }
 
+    /// <summary>Whether it was served before the model gained an input, so that its prediction says nothing about the champion.</summary>
+    public bool IsEarlier { get; init; }
+
     public (string Id, long Row) Identity => (Prediction.Id, Prediction.Row);
 }

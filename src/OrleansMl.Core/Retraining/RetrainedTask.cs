@@ -98,8 +98,7 @@ public sealed class RetrainedTask
     }
 
     /// <summary>Checks whether the model could learn rows that were held back for a cause. A binary one cannot gain a class.</summary>
-    public bool CanLearn(string? cause) =>
-        cause is not HoldReason.EarlierColumns && !(IsBinary && cause is HoldReason.UnknownLabels);
+    public bool CanLearn(string? cause) => !(IsBinary && cause is HoldReason.UnknownLabels);
 
     /// <summary>Returns a label as the model spells it, or as it is if it matches no class.</summary>
     public string? SpellLabel(OutcomeRow row) =>

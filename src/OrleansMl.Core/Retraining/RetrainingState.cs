@@ -31,6 +31,10 @@ public sealed record RetrainingState
     [JsonIgnore]
     public long AmbiguousOutcomes { get; init; }
 
+    /// <summary>The unknown outcomes that named another label than their prediction's. The store counts them apart too.</summary>
+    [JsonIgnore]
+    public long MismatchedOutcomes { get; init; }
+
     public CollectingState Collecting { get; init; } = new();
 
     /// <summary>The rows of the user's own latest training, with which the dataset begins.</summary>
@@ -107,6 +111,13 @@ public sealed record RetrainingState
 
     /// <summary>The failed trainings on a topic's events that have not been deleted, oldest first.</summary>
     public IReadOnlyList<string> FailedRuns { get; init; } = [];
+
+    /// <summary>
+    /// No update learns the rows up to this version of the dataset. If many lack an input, it would fit its correction to that gap, and
+    /// apply it to complete rows too.
+    /// </summary>
+    [JsonIgnore]
+    public int LearnedFromScratchThrough => Math.Max(SourceCopy, Schema.IncompleteThrough);
 
     /// <summary>Returns how many new outcomes start a cycle.</summary>
     public int CountNeeded(RetrainingPolicy policy) =>

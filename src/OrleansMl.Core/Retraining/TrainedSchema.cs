@@ -1,12 +1,9 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
-using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Retraining.Changes;
-using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Retraining;
 
-/// <summary>The columns of the user's own latest training. Rows that were served without one of them would teach the model to ignore it.</summary>
+/// <summary>The columns of the user's own latest training, and how they have changed.</summary>
 public sealed record TrainedSchema
 {
     private const int MaxPast = 16;
@@ -17,9 +14,6 @@ public sealed record TrainedSchema
 
     /// <summary>The inputs, followed by the label.</summary>
     public IReadOnlyList<string> Columns { get; init; } = [];
-
-    /// <summary>The columns that the predictions of earlier versions lack.</summary>
-    public IReadOnlyList<string> Added { get; init; } = [];
 
     /// <summary>The columns of earlier trainings, oldest first.</summary>
     public IReadOnlyList<PastColumns> Past { get; init; } = [];
@@ -70,13 +64,8 @@ public sealed record TrainedSchema
                 .ToDictionary(),
         };
 
-    /// <summary>Checks whether a dataset that was begun for this schema can go on for a champion, which may be from before it.</summary>
-    public bool Fits(RetrainedTask champion) =>
-        Label is null
-        || (
-            Label == champion.Label
-            && (champion.Version.Id.Version >= Version || !champion.Inputs.Except(Columns).Any())
-        );
+    /// <summary>Checks whether a dataset that was begun for this schema has a champion's label.</summary>
+    public bool HasLabelOf(RetrainedTask champion) => Label is null || Label == champion.Label;
 
     /// <summary>Returns the schema after another training, or after a rollback to one.</summary>
     /// <param name="latest">The model's latest version.</param>
@@ -99,26 +88,4 @@ public sealed record TrainedSchema
                     ],
         };
     }
-
-    /// <summary>Returns the schema after another training.</summary>
-    public TrainedSchema Replace(RetrainedTask task, RetrainingPolicy policy) =>
-        new()
-        {
-            Version = task.Version.Id.Version,
-            Columns = [.. task.Columns],
-            Added =
-                Columns.Count == 0
-                    ? []
-                    : [.. task.Columns.Except(Columns).Except(KeptColumns.Of(policy))],
-        };
-
-    /// <summary>Checks whether a row was served without a column that the champion has gained.</summary>
-    public bool IsOutdated(OutcomeRow row, RetrainedTask champion) =>
-        row.Prediction.Version < Version
-        && Added.Count > 0
-        && Added
-            .Intersect(champion.Columns)
-            .Any(column =>
-                !JsonElement.Parse(row.Prediction.Inputs!).TryGetProperty(column, out _)
-            );
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Changes;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
@@ -36,6 +37,7 @@ internal sealed class OutcomeRows(
         string model,
         int newestVersion,
         RetrainingPolicy? policy,
+        ColumnHistory? history,
         IReadOnlyList<OutcomeReport> outcomes,
         CancellationToken cancellationToken
     )
@@ -87,7 +89,12 @@ internal sealed class OutcomeRows(
                 each.Item.Label,
                 each.Item.Actual,
                 each.Item.Correction
-            )),
+            )
+            {
+                Fits = each.Item.LabelName is { } label
+                    ? version => history!.Predicts(version, label)
+                    : null,
+            }),
             cancellationToken
         );
         OutcomeReport[] resolved = [.. outcomes];
@@ -160,6 +167,7 @@ internal sealed class OutcomeRows(
         string model,
         int unknown,
         int ambiguous,
+        int mismatched,
         CancellationToken cancellationToken
     )
     {
@@ -167,6 +175,8 @@ internal sealed class OutcomeRows(
             await rows!.CountUnknownAsync(model, unknown, cancellationToken);
         if (ambiguous > 0)
             await rows!.CountAmbiguousAsync(model, ambiguous, cancellationToken);
+        if (mismatched > 0)
+            await rows!.CountMismatchedAsync(model, mismatched, cancellationToken);
     }
 
     private static UnavailableException CreateSilentPeerError(string model) =>
@@ -188,18 +198,26 @@ internal sealed class OutcomeRows(
         if (policy.Durable is not false && !predictions.IsBehind(model))
         {
             var stored = await rows!.FindByKeyAsync(model, reports, cancellationToken);
-            if (!stored.Contains(null))
+            if (AreFound(stored))
                 return stored;
         }
 
         var isComplete = await StoreEverywhereAsync(model, cancellationToken);
         var matches = await rows!.FindByKeyAsync(model, reports, cancellationToken);
         if (
-            matches.Contains(null)
-            && await AwaitedCases.WaitAsync(rows, model, time, cancellationToken)
+            !AreFound(matches) && await AwaitedCases.WaitAsync(rows, model, time, cancellationToken)
         )
             matches = await rows.FindByKeyAsync(model, reports, cancellationToken);
         return isComplete || !matches.Contains(null) ? matches : throw CreateSilentPeerError(model);
+
+        // A prediction of another label may not be the key's only one.
+        bool AreFound(KeyMatch?[] found) =>
+            found
+                .Zip(reports)
+                .All(each =>
+                    each.First is { } match
+                    && each.Second.Fits?.Invoke(PredictionId.Parse(match.Id).Version) is not false
+                );
     }
 
     /// <summary>Makes every silo store its predictions, and returns whether all did that are not suspended.</summary>

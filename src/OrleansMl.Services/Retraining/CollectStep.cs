@@ -4,7 +4,6 @@ using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Retraining.Rules;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -21,6 +20,7 @@ internal sealed class CollectStep(
     OutcomeDatasets datasets,
     ProvisionalRows provisional,
     RowCorrections corrections,
+    OutcomeSorter sorter,
     OutcomeChecks checks,
     HeldRows heldRows,
     FirstCalibration firstCalibration,
@@ -67,8 +67,6 @@ internal sealed class CollectStep(
         var total = new CollectedRows { LeftOut = await mature.SettleAsync(cycle, maturity, stop) };
         for (var isDone = false; !isDone; )
         {
-            // Read before the claim, so that a write of an earlier attempt causes a conflict instead of a second row.
-            var held = await datasets.FindAsync(cycle.HeldDataset, version: null, stop);
             var outcomes = await store.ClaimAsync(
                 cycle.Model,
                 maturity.Before,
@@ -76,14 +74,32 @@ internal sealed class CollectStep(
                 OutcomeCollection.RowsAtOnce,
                 stop
             );
-            (cycle, rows, total) = await StoreAsync(
+            var sorted = await sorter.SortAsync(
                 cycle,
                 rows,
-                held,
                 await erased.DropAsync(cycle.Model, [.. outcomes.Select(maturity.Weigh)], stop),
-                total,
                 stop
             );
+            total = total with { OfOtherLabels = total.OfOtherLabels + sorted.OfOtherLabels };
+
+            // These come first, so that an update can learn the others alone.
+            if (sorted.Earlier.Count > 0)
+            {
+                var isIncomplete = await sorter.CompleteAsync(cycle, sorted, stop);
+                (cycle, rows, total) = await StoreAsync(cycle, rows, sorted.Earlier, total, stop);
+                if (isIncomplete)
+                    cycle = await Cycles.ChangeAsync(
+                        cycle,
+                        state =>
+                            state with
+                            {
+                                Schema = state.Schema with { IncompleteThrough = rows.Id.Version },
+                            },
+                        stop
+                    );
+            }
+
+            (cycle, rows, total) = await StoreAsync(cycle, rows, sorted.Current, total, stop);
             await store.CompleteAsync(cycle.Model, outcomes, stop);
             isDone = outcomes.Count < OutcomeCollection.RowsAtOnce;
         }
@@ -116,7 +132,7 @@ internal sealed class CollectStep(
             {
                 dataset = rows.Id,
                 rows = total.Added,
-                held = total.Held + total.SetAside,
+                held = total.Held,
                 corrected = total.Corrected,
             },
             [.. notes, .. total.Describe()]
@@ -192,12 +208,13 @@ internal sealed class CollectStep(
     private async Task<(Cycle Cycle, DatasetManifest Rows, CollectedRows Total)> StoreAsync(
         Cycle cycle,
         DatasetManifest rows,
-        DatasetManifest? held,
         IReadOnlyList<OutcomeRow> outcomes,
         CollectedRows total,
         CancellationToken stop
     )
     {
+        // A write of an earlier attempt that comes after this read causes a conflict instead of a second row.
+        var held = await datasets.FindAsync(cycle.HeldDataset, version: null, stop);
         (rows, outcomes) = await provisional.ReplaceAsync(cycle, rows, outcomes, stop);
         (rows, held, var added, var corrected) = await corrections.ApplyAsync(
             cycle,
@@ -206,22 +223,7 @@ internal sealed class CollectStep(
             outcomes,
             stop
         );
-        var outdated = added.FindAll(row => cycle.State.Schema.IsOutdated(row, cycle.Champion));
-        if (outdated.Count > 0)
-        {
-            var (columns, earlier) = await ScoringCalls.OffPoolAsync(
-                () => OutcomeBatches.Of(outdated, rows, cycle.Champion),
-                stop
-            );
-            held = await heldRows.SetAsideAsync(cycle, held, columns, [earlier], stop);
-            added = [.. added.ExceptBy(outdated.Select(row => row.Identity), row => row.Identity)];
-        }
-
-        total = total with
-        {
-            Corrected = total.Corrected + corrected,
-            SetAside = total.SetAside + outdated.Count,
-        };
+        total = total with { Corrected = total.Corrected + corrected };
         if (added.Count == 0)
             return (cycle, rows, total);
 

@@ -26,19 +26,18 @@ internal sealed class ColumnChanges(
         var model = grains.GetGrain<IModelGrain>(cycle.Model);
         foreach (
             var number in cycle
-                .Snapshot.Versions()
-                .Where(number => number < cycle.Own.Version)
-                .Except(cycle.State.Versions.Select(each => each.Version))
-                .Reverse()
+                .OwnTrainings.Select(move => move.To!.Value)
+                .OrderDescending()
+                .Prepend(cycle.Snapshot.RowClasses?.Trained ?? 0)
+                .Where(number => number > 0 && number < cycle.Own.Version)
         )
         {
             if (
                 await model.GetVersionAsync(number, stop)
-                    is { Promotion: not { Promoted: false, State: not null } } version
+                    is { Lineage: { Dataset: not null, IsRule: false } } version
                 && RetrainedTask.CanUpdate(version)
                 && RetrainedTask.Of(version) is var task
                 && task.Label == cycle.Champion.Label
-                && !cycle.Champion.Inputs.Except(task.Inputs).Any()
             )
                 return task;
         }
@@ -58,16 +57,16 @@ internal sealed class ColumnChanges(
     {
         var served = cycle.Champion.Version;
         cycle = cycle with { Champion = training };
-        if (rows is null)
-            return new(cycle, rows, Kept: null, KeepsLabel: true);
-
-        cycle = await FindRenamesAsync(cycle, rows, table, stop);
+        if (rows is not null)
+            cycle = await FindRenamesAsync(cycle, rows, table, stop);
         var schema = cycle.State.Schema;
         var label = schema.Identify(training.Label);
         var keepsLabel =
             schema.Identify(schema.Label ?? training.Label) == label
-            && rows.Schema.Any(column => schema.Identify(column.Name) == label);
+            && rows?.Schema.Any(column => schema.Identify(column.Name) == label) is not false;
         await ConvertHeldAsync(cycle, table, keepsLabel, stop);
+        if (rows is null)
+            return new(cycle, rows, Kept: null, keepsLabel);
         if (keepsLabel)
         {
             rows = await ConvertAsync(cycle, rows, table, stop);
@@ -81,7 +80,8 @@ internal sealed class ColumnChanges(
             && learned.Name == cycle.Dataset
                 ? await datasets.FindAsync(learned.Name, learned.Version, stop)
                 : null;
-        return new(cycle, rows, restored, keepsLabel);
+        var hasLabel = restored?.Schema.Any(column => column.Name == training.Label) is true;
+        return new(cycle, rows, hasLabel ? restored : null, keepsLabel);
     }
 
     /// <summary>Returns a table's values of some columns for some keys.</summary>
@@ -202,7 +202,9 @@ internal sealed class ColumnChanges(
                         previous.Identify
                     )
                 )
-                .Where(name => !OutcomeColumns.IsOwn(name)),
+                .Where(name =>
+                    !OutcomeColumns.IsOwn(name) && name != cycle.Champion.Config.Outcomes?.KnownAt
+                ),
         ];
         var key = renamed.FindIndex(column => column.Name == cycle.Policy.Key);
         var cells =

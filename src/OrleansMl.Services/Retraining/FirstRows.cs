@@ -8,6 +8,7 @@ using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Changes;
 using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Features.Inputs;
@@ -19,7 +20,7 @@ internal sealed class FirstRows(
     IGrainFactory grains,
     Cycles cycles,
     OutcomeDatasets datasets,
-    HeldRows heldRows,
+    ColumnChanges changes,
     LearnableRows mature,
     TablePlanner planner,
     TablePredictions cases,
@@ -46,15 +47,14 @@ internal sealed class FirstRows(
 
     /// <summary>
     /// Returns the dataset with the columns that the champion and the policy need. If the user has promoted a training of their own, its
-    /// rows replace those of the previous one, and all outcomes stay. Its open cases become stored predictions.
+    /// rows replace those of the previous one, and all outcomes of its label stay. Its open cases become stored predictions.
     /// </summary>
     public async Task<(Cycle Cycle, DatasetManifest Rows, string? Note)> PrepareAsync(
         Cycle cycle,
         CancellationToken cancellationToken
     )
     {
-        var version = cycle.Champion.Version;
-        var trained = version.Lineage.Dataset!.Value;
+        var trained = cycle.Champion.Version.Lineage.Dataset!.Value;
         var rows = await datasets.FindAsync(cycle.Dataset, version: null, cancellationToken);
         var isOpening =
             cycle.State.Opening is { IsStored: false } opening
@@ -63,6 +63,8 @@ internal sealed class FirstRows(
             rows is not null
             && !isOpening
             && (trained.Name == cycle.Dataset || trained == cycle.State.Source)
+            && cycle.State.Schema.HasLabelOf(cycle.Champion)
+            && !cycle.Champion.Columns.Except(rows.Schema.Select(column => column.Name)).Any()
         )
         {
             var needed = OutcomeColumns.Of(
@@ -83,33 +85,36 @@ internal sealed class FirstRows(
             return (cycle, rows!, null);
         }
 
-        var source = await FindAsync(version, cancellationToken);
+        var training = await changes.FindTrainingAsync(cycle, cancellationToken);
+        var source = await FindAsync(training.Version, cancellationToken);
+        var change = await changes.ApplyAsync(cycle, training, rows, source, cancellationToken);
+        var (copied, copy, note) = await CopyAsync(change, source, cancellationToken);
+        return (copied with { Champion = cycle.Champion }, copy, note);
+    }
+
+    private async Task<(Cycle Cycle, DatasetManifest Rows, string Note)> CopyAsync(
+        ColumnChange change,
+        DatasetManifest source,
+        CancellationToken cancellationToken
+    )
+    {
+        var (cycle, rows, kept, _) = change;
+        var version = cycle.Champion.Version;
+        var trained = source.Id;
 
         // An earlier key stays, so that an erasure still finds the outcomes by it.
         var schema = OutcomeColumns.Of(
             [
                 .. OutcomeColumns
-                    .Widen(source.Schema, rows)
-                    .UnionBy(rows?.Schema ?? [], column => column.Name),
+                    .Widen(source.Schema, kept)
+                    .UnionBy(kept?.Schema ?? [], column => column.Name),
             ],
             cycle.Champion,
             cycle.Policy,
             cycle.IsUpgrading
         );
-        var columns = cycle.State.Schema.Replace(cycle.Champion, cycle.Policy);
-        var kept = columns.Added.Count == 0 ? rows : null;
-        if (kept is null && rows is not null)
-            await heldRows.SetAsideAsync(cycle, rows, cancellationToken);
-
         var (table, labels) = await FindTableAsync(cycle, source, cancellationToken);
-        var plan = await planner.PlanAsync(
-            cycle,
-            table,
-            labels,
-            kept,
-            firstVersion: columns.Added.Count == 0 ? 0 : columns.Version,
-            cancellationToken
-        );
+        var plan = await planner.PlanAsync(cycle, table, labels, kept, cancellationToken);
         await cases.StoreAsync(cycle, plan, source, schema, cancellationToken);
 
         // The parts are converted once, and in order.
@@ -156,15 +161,15 @@ internal sealed class FirstRows(
         cycle = await cycles.ChangeAsync(
             cycle,
             state =>
-                state with
+                change.Forget(state) with
                 {
                     Source = trained,
                     SourceCopy = copy.Id.Version,
                     Opening = Conclude(state.Opening),
                     LinkedUntil = plan.HasLinks ? time.GetUtcNow() : null,
                     Config = version.Lineage.Config!,
-                    Schema = columns,
-                    Delays = state.Delays ?? labels?.Delays,
+                    Schema = change.Follow(source, copy),
+                    Delays = change.Forget(state).Delays ?? labels?.Delays,
                     Progress = new(),
                     Screen = new(),
                     Calibration = new(),
@@ -181,7 +186,7 @@ internal sealed class FirstRows(
         return (
             cycle,
             copy,
-            $"Copied the {Plurals.Count(source.Rows, "row")} of {trained}, on which {version.Id} was trained{exception}.{DescribeOutcomes(rows, columns)}"
+            $"Copied the {Plurals.Count(source.Rows, "row")} of {trained}, on which {version.Id} was trained{exception}.{change.Describe()}"
         );
 
         DatasetBatch Change(DatasetBatch batch)
@@ -228,15 +233,6 @@ internal sealed class FirstRows(
             )
         );
     }
-
-    private static string DescribeOutcomes(DatasetManifest? earlier, TrainedSchema columns) =>
-        (OutcomeColumns.CountOutcomes(earlier), columns.Added) switch
-        {
-            (0, _) => "",
-            (var count, [var column, ..]) =>
-                $" Set aside {Plurals.Count(count, "earlier outcome")} without '{column}'.",
-            (var count, _) => $" Kept {Plurals.Count(count, "earlier outcome")}.",
-        };
 
     private static DatasetBatch KeepOutcomes(
         DatasetBatch batch,

@@ -29,14 +29,7 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         CancellationToken cancellationToken
     )
     {
-        var added = await AppendAsync(
-            cycle,
-            held,
-            schema,
-            batches,
-            row => reasons[row].Cause,
-            cancellationToken
-        );
+        var added = await AppendAsync(cycle, held, schema, batches, reasons, cancellationToken);
         var now = time.GetUtcNow();
         return (
             await cycles.ChangeAsync(
@@ -48,35 +41,6 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
             $"{Finding} {Plurals.Count(reasons.Count, "row")}. {HeldIncidents.FindMain(reasons).Message}"
         );
     }
-
-    /// <summary>Holds back those outcomes of a dataset that are not held yet, without an alert.</summary>
-    public async Task SetAsideAsync(
-        Cycle cycle,
-        DatasetManifest rows,
-        CancellationToken cancellationToken
-    )
-    {
-        var held = await datasets.FindAsync(cycle.HeldDataset, version: null, cancellationToken);
-        if (await ReadMissingAsync(ShardPart.Of(rows), held, cancellationToken) is [_, ..] batches)
-            await SetAsideAsync(cycle, held, rows.Schema, batches, cancellationToken);
-    }
-
-    /// <summary>Holds back rows that lack a column of the champion, without an alert.</summary>
-    public Task<DatasetManifest> SetAsideAsync(
-        Cycle cycle,
-        DatasetManifest? held,
-        IReadOnlyList<DatasetColumn> schema,
-        IReadOnlyList<DatasetBatch> batches,
-        CancellationToken cancellationToken
-    ) =>
-        AppendAsync(
-            cycle,
-            held,
-            schema,
-            batches,
-            _ => HoldReason.EarlierColumns,
-            cancellationToken
-        );
 
     /// <summary>Moves the rows that some versions of the dataset added out of training.</summary>
     /// <returns>The cycle, and a sentence about the rows; null if there are none.</returns>
@@ -193,7 +157,7 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
             $"Accepted {Plurals.Count(accepted, "held row")}."
                 + (
                     unlearnable > 0
-                        ? $" Left {Plurals.Count(unlearnable, "row")} that the model cannot learn, because a label is no class or a column is missing."
+                        ? $" Left {Plurals.Count(unlearnable, "row")} that the model cannot learn, because a label is missing or no class."
                         : ""
                 )
         );
@@ -218,7 +182,7 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
         DatasetManifest? held,
         IReadOnlyList<DatasetColumn> schema,
         IReadOnlyList<DatasetBatch> batches,
-        Func<int, string> causeOf,
+        IReadOnlyList<HoldReason> reasons,
         CancellationToken cancellationToken
     )
     {
@@ -238,7 +202,7 @@ internal sealed class HeldRows(Cycles cycles, OutcomeDatasets datasets, TimeProv
                     OutcomeBatches.Project(batch, schema, columns),
                     columns,
                     OutcomeColumns.Cause.Name,
-                    (row, _) => causeOf(first + row)
+                    (row, _) => reasons[first + row].Cause
                 )
             );
         }

@@ -12,6 +12,7 @@ namespace OrleansMl.Services.Retraining;
 internal sealed class MatureOutcomes(
     IOutcomeRowStore store,
     IPredictionSamples samples,
+    OutcomeSorter sorter,
     QualityReader tasks,
     QualityJoin join,
     TimeProvider time
@@ -26,6 +27,8 @@ internal sealed class MatureOutcomes(
             now - QualityPolicies.FeedbackPeriodOf(cycle.Serving)
         );
         var cases = await samples.ReadCasesAsync(cycle.Model, since, OutcomeDelays.MaxCases, stop);
+        var history = await sorter.FindHistoryAsync(cycle, stop);
+        cases = [.. cases.Where(each => history.Predicts(each.Version, cycle.Champion.Label))];
         return await ScoringCalls.OffPoolAsync(
             () => Maturity.Of(cases, cycle.Champion, cycle.Policy, cycle.State, now),
             stop
@@ -74,9 +77,11 @@ internal sealed class MatureOutcomes(
 
         async Task<JoinContext> CreateContextAsync(IEnumerable<int> versions)
         {
+            // The default outcome is one of the champion's label. Without an evaluator, a prediction gets none.
+            var history = await sorter.FindHistoryAsync(cycle, stop);
             var found = await tasks.FindRetrainedTasksAsync(
                 cycle.Model,
-                versions,
+                versions.Where(version => history.Predicts(version, cycle.Champion.Label)),
                 cycle.Champion.Version.Id.Version,
                 stop
             );
@@ -88,7 +93,10 @@ internal sealed class MatureOutcomes(
                 cycle.Model,
                 window,
                 found.ToDictionary(task => task.Key, task => task.Value.Evaluator)
-            );
+            )
+            {
+                LabelOf = history.LabelOf,
+            };
         }
     }
 }

@@ -16,13 +16,13 @@ internal sealed class OutcomeSorter(
 )
 {
     /// <summary>Returns the history of all versions that have made the predictions which were read so far.</summary>
-    /// <exception cref="ConflictException">The champion has got other columns, whose predictions this cycle would lose.</exception>
+    /// <exception cref="ConflictException">The champion has got another label, whose predictions this cycle would lose.</exception>
     public async Task<ColumnHistory> FindHistoryAsync(Cycle cycle, CancellationToken stop)
     {
         var (model, served) = await cycles.FindServedAsync(cycle.Model, stop);
         return
             served.Id == cycle.Champion.Version.Id
-            || RetrainedTask.Of(served).Columns.SequenceEqual(cycle.Champion.Columns)
+            || RetrainedTask.Of(served).Label == cycle.Champion.Label
             ? await histories.FindAsync(model, cycle.State.Schema, stop)
             : throw new ConflictException(
                 $"{served.Id} became the champion while outcomes were collected."

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Retraining.Races;
@@ -31,7 +32,7 @@ internal sealed class RaceScoring(
     {
         var race = new Race(cycle);
         List<OutcomeRow> sound = [.. outcomes.Where((_, row) => screened.Reasons[row] is null)];
-        if (sound.Count == 0)
+        if (sound.TrueForAll(row => row.IsEarlier))
             return race.State;
 
         var ofFirst = await FindFirstAsync(cycle, cancellationToken) is { } first
@@ -66,6 +67,7 @@ internal sealed class RaceScoring(
         if (
             training is not { } number
             || await FindAsync(new(cycle.Model, number)) is not { Lineage.Dataset: { } rows } first
+            || !HasLabel(cycle, first)
             || await datasets.FindAsync(rows.Name, rows.Version, cancellationToken) is null
         )
             return null;
@@ -83,6 +85,10 @@ internal sealed class RaceScoring(
         Task<ModelVersionSnapshot?> FindAsync(ModelVersionId id) =>
             grains.GetGrain<IModelGrain>(id.Name).GetVersionAsync(id.Version, cancellationToken);
     }
+
+    // After a rollback, the user's latest training may be one for another label.
+    private static bool HasLabel(Cycle cycle, ModelVersionSnapshot first) =>
+        new LiveTask(first).Columns is not [.., var label] || label == cycle.Champion.Label;
 
     /// <summary>Returns a first version's predictions of some outcomes, by their positions; null if it cannot read them.</summary>
     /// <param name="batch">The outcomes as rows.</param>

@@ -22,6 +22,8 @@ internal static class RetrainingServiceCollectionExtensions
             .AddSingleton<DeclaredRows>()
             .AddSingleton<RuleRegistrar>()
             .AddSingleton<RuleChallenges>()
+            .AddSingleton<ColumnChanges>()
+            .AddSingleton<OutcomeSorter>()
             .AddSingleton<HeldRows>()
             .AddSingleton<RowCorrections>()
             .AddSingleton<OutcomeChecks>()

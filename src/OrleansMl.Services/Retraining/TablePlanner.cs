@@ -11,6 +11,7 @@ namespace OrleansMl.Services.Retraining;
 internal sealed class TablePlanner(
     IOutcomeRowStore store,
     BlockingRowReader reader,
+    OutcomeSorter sorter,
     TimeProvider time
 )
 {
@@ -21,13 +22,11 @@ internal sealed class TablePlanner(
 
     /// <param name="table">The rows before the training changed their labels.</param>
     /// <param name="earlier">The dataset whose outcomes stay; null if there is none.</param>
-    /// <param name="firstVersion">The predictions of earlier versions stand for no case, because they cannot be learned.</param>
     public async Task<TablePlan> PlanAsync(
         Cycle cycle,
         DatasetManifest table,
         MatureLabels? labels,
         DatasetManifest? earlier,
-        int firstVersion,
         CancellationToken stop
     )
     {
@@ -43,12 +42,17 @@ internal sealed class TablePlanner(
             ? []
             : await DedicatedThread.RunAsync(() => source.Find(table.CreatedAt, oldest), stop);
         var stored = await FindStoredAsync(cycle, source, cases, stop);
+
+        // The predictions of another label stand for no case, because they cannot be learned.
+        var history = await sorter.FindHistoryAsync(cycle, stop);
         var matches = await DedicatedThread.RunAsync(
             () =>
                 Match(
                     source,
                     ReadKnown(
-                        stored.Where(each => each.Prediction.Version >= firstVersion),
+                        stored.Where(each =>
+                            history.Predicts(each.Prediction.Version, cycle.Champion.Label)
+                        ),
                         earlier,
                         key,
                         source.TimeColumn,

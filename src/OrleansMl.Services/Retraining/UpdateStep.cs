@@ -51,6 +51,14 @@ internal sealed class UpdateStep(
         CancellationToken stop
     )
     {
+        if (!cycle.State.Schema.HasLabelOf(cycle.Champion))
+            return Describe(
+                new { trained = false },
+                [
+                    $"Nothing is trained, because {cycle.Champion.Version.Id} became the champion with another label.",
+                ]
+            );
+
         var isResumed = await trainings.ExistsAsync(call.Id, stop);
         if (!isResumed)
             cycle = await ChangeAsync(

@@ -10,6 +10,7 @@ namespace OrleansMl.Services.Retraining;
 internal sealed class YoungOutcomes(
     IPredictionSamples samples,
     OutcomeDatasets datasets,
+    OutcomeSorter sorter,
     OutcomeChecks checks,
     ErasedOutcomes erased
 )
@@ -39,7 +40,8 @@ internal sealed class YoungOutcomes(
             OutcomeCollection.MaxYoungRows,
             stop
         );
-        var young = await erased.DropAsync(cycle.Model, [.. stored.Where(IsReachable)], stop);
+        var sorted = await sorter.SortAsync(cycle, rows, [.. stored.Where(IsReachable)], stop);
+        var young = await erased.DropAsync(cycle.Model, sorted.Current, stop);
         if (
             young.Count == 0
             || await checks.RunAsync(

@@ -12,7 +12,8 @@ namespace OrleansMl.Storage.Serving;
 internal sealed class SqlOutcomeRowStore(Database database, TimeProvider time) : IOutcomeRowStore
 {
     private const int MaxGroupedKeys = 2_000;
-    private const string StateColumns = "state, unknown_outcomes, ambiguous_outcomes";
+    private const string StateColumns =
+        "state, unknown_outcomes, ambiguous_outcomes, mismatched_outcomes";
 
     // Concurrent reports share one query, as they then share one commit.
     private readonly GroupedWrites<string, IReadOnlyList<KeyedReport>, KeyMatch?[]> _lookups = new(
@@ -236,6 +237,19 @@ internal sealed class SqlOutcomeRowStore(Database database, TimeProvider time) :
             ("outcomes", (long)outcomes)
         );
 
+    public Task CountMismatchedAsync(
+        string model,
+        int outcomes,
+        CancellationToken cancellationToken
+    ) =>
+        database.RunGroupedAsync(
+            "count mismatched outcomes",
+            "UPDATE oml_retraining SET mismatched_outcomes = mismatched_outcomes + @outcomes WHERE model = @model",
+            cancellationToken,
+            ("model", model),
+            ("outcomes", (long)outcomes)
+        );
+
     public Task CountUnknownAsync(
         string model,
         int outcomes,
@@ -299,6 +313,7 @@ internal sealed class SqlOutcomeRowStore(Database database, TimeProvider time) :
             Config = Upgrades.DocumentUpgrade.OfTraining(state.Config),
             UnknownOutcomes = row.GetInt64(1),
             AmbiguousOutcomes = row.GetInt64(2),
+            MismatchedOutcomes = row.GetInt64(3),
         };
     }
 }

@@ -79,6 +79,11 @@ class Retraining(Displayed):
         return int(self.raw.get("ambiguousOutcomes", 0))
 
     @property
+    def mismatched_outcomes(self) -> int:
+        """The unknown outcomes that named another label than their prediction's."""
+        return int(self.raw.get("mismatchedOutcomes", 0))
+
+    @property
     def lead_over_constant(self) -> float | None:
         """The fraction by which the served loss on recent outcomes is below a constant's; None if it is unknown."""
         return self.raw.get("leadOverConstant")

@@ -53,6 +53,10 @@ public sealed record RetrainingStatus
     [Id(40)]
     public long AmbiguousOutcomes { get; init; }
 
+    /// <summary>Those of the <see cref="UnknownOutcomes"/> that named another label than their prediction's.</summary>
+    [Id(41)]
+    public long MismatchedOutcomes { get; init; }
+
     /// <summary>The version that has the alias <c>champion</c>.</summary>
     [Id(11)]
     public int? Champion { get; init; }

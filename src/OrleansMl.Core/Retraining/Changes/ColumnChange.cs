@@ -39,6 +39,7 @@ public sealed record ColumnChange(
                 HeldAlert = null,
                 StalledAlert = null,
                 Race = new(),
+                TrainedRows = 0,
                 Corrections = 0,
                 CorrectedAt = null,
             };

@@ -38,9 +38,17 @@ public sealed class SortedOutcomes
         foreach (var row in outcomes)
         {
             if (!lacking.TryGetValue(row.Prediction.Version, out var inputs))
+            {
                 OfOtherLabels += row.Truth is null ? 0 : 1;
+                continue;
+            }
+
+            // A column may have been stored before it became an input.
+            var renamed = Rename(row, renames);
+            if (inputs.Count == 0 || inputs.All(Read(renamed).ContainsKey))
+                current.Add(renamed);
             else
-                (inputs.Count == 0 ? current : _earlier).Add(Rename(row, renames));
+                _earlier.Add(renamed with { IsEarlier = true });
         }
 
         Current = current;

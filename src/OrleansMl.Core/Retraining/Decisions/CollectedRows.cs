@@ -7,7 +7,7 @@ public sealed record CollectedRows(
     long Added = 0,
     long Held = 0,
     long Corrected = 0,
-    long SetAside = 0,
+    long OfOtherLabels = 0,
     long LeftOut = 0,
     string? HoldNote = null
 )
@@ -16,8 +16,8 @@ public sealed record CollectedRows(
         [
             Added > 0 ? $"Added {Plurals.Count(Added, "row")}." : null,
             Corrected > 0 ? $"Corrected {Plurals.Count(Corrected, "row")}." : null,
-            SetAside > 0
-                ? $"Set aside {Plurals.Count(SetAside, "row")} from before the model gained a column."
+            OfOtherLabels > 0
+                ? $"Left out {Plurals.Count(OfOtherLabels, "outcome")} of another label."
                 : null,
             LeftOut > 0
                 ? $"Left out {Plurals.Count(LeftOut, "prediction")} that no report could reach."

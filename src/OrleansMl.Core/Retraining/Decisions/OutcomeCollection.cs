@@ -90,13 +90,22 @@ public sealed class OutcomeCollection
             now
         );
 
-    /// <summary>Returns the earlier rows with which new ones are compared, oldest first.</summary>
+    /// <summary>Returns the earlier rows with which new ones are compared, oldest first. Against rows that lack an input, its values would look broken.</summary>
     public IEnumerable<ShardRange> FindHistory() =>
         _plan is null
             ? []
-            : TakeLast(_dataset, run => run.SinceVersion <= _state.SourceCopy, FirstRows)
+            : TakeLast(
+                    _dataset,
+                    run => run.SinceVersion <= _state.SourceCopy,
+                    FirstRows,
+                    _state.Schema.CompleteRows ?? long.MaxValue
+                )
                 .Concat(
-                    TakeLast(_dataset, run => run.SinceVersion > _state.SourceCopy, RecentRows)
+                    TakeLast(
+                        _dataset,
+                        run => run.SinceVersion > _state.LearnedFromScratchThrough,
+                        RecentRows
+                    )
                 );
 
     /// <summary>Turns mature outcomes into rows, and finds those that belong to an incident.</summary>
@@ -154,10 +163,7 @@ public sealed class OutcomeCollection
             delays,
             _champion,
             _dataset,
-            DropBrokenInputs(young, history)
-                .FindAll(row =>
-                    IsFair(row) && !IsByRule(row) && !_state.Schema.IsOutdated(row, _champion)
-                )
+            DropBrokenInputs(young, history).FindAll(row => IsFair(row) && !IsByRule(row))
         );
 
         // Without any outcome, the model would only learn its own predictions.
@@ -172,11 +178,12 @@ public sealed class OutcomeCollection
     // The open rows of a table are only the slow ones of their time, and a version with a leaked input has predicted nonsense.
     private bool IsFair(OutcomeRow row) =>
         row.Prediction.Reference is not LoggedPrediction.OfOpenRow
+        && !row.IsEarlier
         && !(row.Prediction.At < _state.Leaks?.RemovedAt);
 
     private bool IsByRule(OutcomeRow row) => _state.Rule.Versions.Contains(row.Prediction.Version);
 
-    // Faults are found by the losses of a model. A rule's say nothing, so only the values of its rows' labels are checked.
+    // Faults are found by the losses of a model. A rule's or an earlier class's say nothing, so only their rows' labels are checked.
     private (HoldReason?[] Reasons, ScreenMemory Memory) Check(
         IReadOnlyList<OutcomeRow> outcomes,
         IReadOnlyList<DatasetBatch> history,
@@ -184,7 +191,9 @@ public sealed class OutcomeCollection
         DatasetBatch batch
     )
     {
-        var isModeled = outcomes.Select(row => !_champion.IsRule && !IsByRule(row)).ToArray();
+        var isModeled = outcomes
+            .Select(row => !_champion.IsRule && !IsByRule(row) && !row.IsEarlier)
+            .ToArray();
         int[] modeled = [.. Enumerable.Range(0, outcomes.Count).Where(row => isModeled[row])];
         var reasons =
             modeled.Length < outcomes.Count
@@ -295,7 +304,8 @@ public sealed class OutcomeCollection
     private static Stack<ShardRange> TakeLast(
         DatasetManifest dataset,
         Func<RowRun, bool> includes,
-        long maxRows
+        long maxRows,
+        long end = long.MaxValue
     )
     {
         var left = Math.Min(
@@ -303,7 +313,14 @@ public sealed class OutcomeCollection
             dataset.Shards.GetRuns().Where(includes).TakeLast(RecentRuns).Sum(run => run.Rows)
         );
         Stack<ShardRange> taken = [];
-        foreach (var range in dataset.Shards.GetRanges(includes).Reverse().TakeWhile(_ => left > 0))
+        foreach (
+            var range in dataset
+                .Shards.GetRanges(includes)
+                .Where(each => each.Position < end)
+                .Select(each => each with { Rows = Math.Min(each.Rows, end - each.Position) })
+                .Reverse()
+                .TakeWhile(_ => left > 0)
+        )
         {
             var skipped = Math.Max(0, range.Rows - left);
             taken.Push(

@@ -49,6 +49,7 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
     /// <summary>Whether the champion itself is updated.</summary>
     public bool Continues =>
         cycle.Champion.Version.Lineage.Dataset?.Name == cycle.Dataset
+        && cycle.LearnedThrough >= cycle.State.LearnedFromScratchThrough
         && !IsOutgrown
         && Flaw is VersionFlaw.None
         && !cycle.ServesFallback
@@ -181,6 +182,7 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
 
         // A fallback can serve for years. The updates that challenge it must not grow without bound, and be judged on recent rows.
         return FindFlaw(basis, hasErasedRows) is VersionFlaw.None
+            && basis.Lineage.Dataset.Value.Version >= cycle.State.LearnedFromScratchThrough
             && !IsOutgrown
             && added + OpenRows > 0
             && (added <= new Race(cycle).Memory || !(cycle.ServesFallback || Defeats is [_, ..]));
@@ -192,7 +194,7 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
     /// </summary>
     public int? FindBasisRows() =>
         rows.Parent is { } parent
-        && parent >= cycle.State.SourceCopy
+        && parent >= cycle.State.LearnedFromScratchThrough
         && rows.Shards[^1].SinceVersion == rows.Id.Version
         && !(IsOutgrown && GrowthFactor * CountAdded(parent) > rows.Rows)
         && (

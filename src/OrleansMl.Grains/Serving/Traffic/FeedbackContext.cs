@@ -40,6 +40,7 @@ internal sealed record FeedbackContext(
             Model,
             Enumerable.Sequence(Versions.LatestVersion, 0, -1).FirstOrDefault(Versions.HasVersion),
             retraining,
+            history,
             outcomes,
             cancellationToken
         );
@@ -83,6 +84,7 @@ internal sealed record FeedbackContext(
                 Model,
                 late + (quality?.Unknown ?? 0),
                 ambiguous,
+                quality?.Mismatched ?? 0,
                 cancellationToken
             );
 

@@ -13,7 +13,7 @@ internal sealed class DeclaredRows(
     IGrainFactory grains,
     Cycles cycles,
     OutcomeDatasets datasets,
-    HeldRows heldRows
+    ColumnChanges changes
 )
 {
     /// <summary>Returns the training whose rows begin the dataset: the champion, or the user's training that challenges a rule.</summary>
@@ -39,20 +39,26 @@ internal sealed class DeclaredRows(
     {
         var champion = cycle.Champion;
         var rows = await datasets.FindAsync(cycle.Dataset, version: null, cancellationToken);
-        var isNew = cycle.State.Schema.Version != champion.Version.Id.Version;
-        var columns = cycle.State.Schema.Replace(champion, cycle.Policy);
-        if (isNew && rows is not null && columns.Added.Contains(champion.Label))
-        {
-            await heldRows.SetAsideAsync(cycle, rows, cancellationToken);
+        var change =
+            cycle.State.Schema.Version == champion.Version.Id.Version
+                ? null
+                : await changes.ApplyAsync(
+                    cycle,
+                    champion,
+                    rows,
+                    EmptyTable.Of(cycle.Dataset, EmptyTable.ColumnsOf(champion, rows)),
+                    cancellationToken
+                );
+        rows = change?.Rows ?? rows;
+        if (change is { KeepsLabel: false } && rows is not null)
             rows = await RewriteAsync(rows.Schema, []);
-        }
 
         // Earlier rows could not get a vector whose length is still unknown.
         var declared = EmptyTable
             .ColumnsOf(champion, rows)
             .Where(column => rows is null || column is not { Kind: ColumnKind.Vector, Shape: [] });
         var schema = OutcomeColumns.Of(
-            rows is not null && !isNew
+            rows is not null && change is null
                 ? rows.Schema
                 : [.. declared.UnionBy(rows?.Schema ?? [], column => column.Name)],
             champion,
@@ -61,16 +67,16 @@ internal sealed class DeclaredRows(
         );
         if (rows is not null && !OutcomeColumns.AreSame(rows.Schema, schema))
             rows = await RewriteAsync(schema, [.. ShardPart.Of(rows)]);
-        if (isNew)
+        if (change is not null)
             cycle = await cycles.ChangeAsync(
                 cycle,
                 state =>
-                    state with
+                    change.Forget(state) with
                     {
                         Source = null,
                         SourceCopy = rows is null ? 0 : state.SourceCopy,
                         Config = champion.Version.Lineage.Config!,
-                        Schema = columns,
+                        Schema = state.Schema.Follow(champion, cycle.Snapshot.LatestVersion),
                         Progress = new(),
                         Screen = new(),
                         Calibration = new(),

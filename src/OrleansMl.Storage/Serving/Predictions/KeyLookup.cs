@@ -29,7 +29,10 @@ internal static class KeyLookup
                     if (!found.Contains(key.Hash))
                         return null;
 
-                    var (row, isAmbiguous) = KeyCases.Match([.. found[key.Hash]], reports[index]);
+                    var (row, isAmbiguous) = KeyCases.Match(
+                        SelectOwn([.. found[key.Hash]], reports[index]),
+                        reports[index]
+                    );
                     return new(row.Request.Id, row.Row, isAmbiguous);
                 }
             ),
@@ -65,7 +68,16 @@ internal static class KeyLookup
         ];
     }
 
+    /// <summary>Returns a key's predictions of the report's label, or else all, of which the latest is then mismatched.</summary>
+    private static List<PredictionRecord> SelectOwn(
+        List<PredictionRecord> rows,
+        KeyedReport report
+    ) => rows.FindAll(row => Fits(row, report)) is [_, ..] own ? own : rows;
+
+    private static bool Fits(PredictionRecord row, KeyedReport report) =>
+        report.Fits?.Invoke(row.Request.Version) is not false;
+
     private static bool NeedsOlder(IEnumerable<PredictionRecord> recent, KeyedReport report) =>
         recent.Count() >= KeyCases.RecentBlocks
-        && (report.IsCorrection || !recent.Any(row => row.State.HasReport));
+        && (report.IsCorrection || !recent.Any(row => row.State.HasReport && Fits(row, report)));
 }
