@@ -280,6 +280,13 @@ public interface IModelsClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="ModelsClient.RegisterRuleAsync"/>
+    Task<ModelVersionSnapshot> RegisterRuleAsync(
+        string model,
+        RuleRegistration rule,
+        CancellationToken cancellationToken = default
+    ) => throw new NotSupportedException($"{GetType().Name} does not register rules.");
+
     /// <inheritdoc cref="ModelsClient.StopRetrainingAsync"/>
     Task<RetrainingStatus> StopRetrainingAsync(
         string model,

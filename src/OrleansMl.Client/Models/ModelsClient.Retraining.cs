@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Retraining;
 
 namespace OrleansMl.Client.Models;
@@ -42,6 +43,17 @@ public sealed partial class ModelsClient
                 GatewayContent.Json(policy ?? new RetrainingPolicy()),
                 cancellationToken
             );
+
+    /// <summary>Registers a version that stands for an application's rule, as <c>AddModel</c> does. Repeating the call changes nothing.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public Task<ModelVersionSnapshot> RegisterRuleAsync(
+        string model,
+        RuleRegistration rule,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path(model)
+            .Add("retraining", "rule")
+            .PutAsync<ModelVersionSnapshot>(GatewayContent.Json(rule), cancellationToken);
 
     /// <summary>Turns continuous training off. The rows and versions stay.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>

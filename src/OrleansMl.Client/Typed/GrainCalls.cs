@@ -305,6 +305,19 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
             token
         );
 
+    public Task<ModelVersionSnapshot> RegisterRuleAsync(
+        string model,
+        RuleRegistration rule,
+        CancellationToken token
+    ) =>
+        CallAsync(
+            () =>
+                grains
+                    .GetGrain<IModelRetrainingGrain>(model)
+                    .RegisterRuleAsync(rule, Caller, token),
+            token
+        );
+
     public Task<RetrainingStatus> RetrainAsync(string model, CancellationToken token)
     {
         var request = new RetrainingRequest { CommandId = CommandId.New(TimeProvider.System) };

@@ -246,6 +246,12 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
         CancellationToken token
     ) => client.Models.StartRetrainingAsync(model, policy, token);
 
+    public Task<ModelVersionSnapshot> RegisterRuleAsync(
+        string model,
+        RuleRegistration rule,
+        CancellationToken token
+    ) => client.Models.RegisterRuleAsync(model, rule, token);
+
     public Task<RetrainingStatus> RetrainAsync(string model, CancellationToken token) =>
         client.Models.RetrainAsync(model, accept: false, token);
 

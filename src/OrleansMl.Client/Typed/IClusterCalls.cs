@@ -153,5 +153,11 @@ internal interface IClusterCalls
         CancellationToken token
     );
 
+    Task<ModelVersionSnapshot> RegisterRuleAsync(
+        string model,
+        RuleRegistration rule,
+        CancellationToken token
+    );
+
     Task<RetrainingStatus> RetrainAsync(string model, CancellationToken token);
 }

@@ -346,7 +346,8 @@ internal sealed class LabelReader<TLabel>
         }
     }
 
-    private TLabel ParseClass(string name)
+    /// <exception cref="InvalidInputException">The name is no value of the label's type.</exception>
+    public TLabel ParseClass(string name)
     {
         try
         {

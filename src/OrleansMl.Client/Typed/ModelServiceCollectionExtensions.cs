@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -57,6 +58,32 @@ public static class ModelServiceCollectionExtensions
                 return (registered, registered.Setup);
             })
             .AddSingleton(new RegisteredLabel(model, typeof(TRow), checkedLabel.Name));
+    }
+
+    /// <summary>
+    /// Registers a model that has no training rows. The <c>Rule</c> of the options predicts from the first request, its outcomes become the
+    /// training rows, and a model takes over once it clearly beats the rule.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="model">The name of a new or existing model.</param>
+    /// <param name="label">The property to predict, which is never an input.</param>
+    /// <param name="options">The rule, and the options of training and of the loop.</param>
+    /// <exception cref="InvalidInputException">The name, the label or an option is invalid, or the name is already registered.</exception>
+    /// <example>
+    /// <code>
+    /// services.AddModel("late-orders", (Order order) => order.Late, new() { Key = order => order.Id, Rule = order => order.Km > 500 });
+    /// </code>
+    /// </example>
+    [OverloadResolutionPriority(1)]
+    public static IServiceCollection AddModel<TRow, TLabel>(
+        this IServiceCollection services,
+        string model,
+        Expression<Func<TRow, TLabel>> label,
+        ModelOptions<TRow, TLabel> options
+    )
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return services.AddModel(model, label, _ => [], options);
     }
 
     /// <summary>

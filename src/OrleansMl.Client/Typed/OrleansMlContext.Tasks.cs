@@ -268,6 +268,7 @@ public sealed partial class OrleansMlContext
             IsSearch = options.Kind is ModelKind.Auto,
             Check = check,
             AlwaysPromote = options.AlwaysPromote,
+            ChallengesRule = options.Rule is not null,
             BeforeRun = history is null ? null : history.DeclareAsync,
         };
         return await TrainCoreAsync(

@@ -89,7 +89,7 @@ internal sealed partial class Predictor<TRow, TLabel>
             );
 
         var status = await cluster.GetRetrainingAsync(name, cancellationToken);
-        Calibration?.Set(status.Calibration);
+        (Calibration ?? Rule?.Status)?.Set(status);
         return status;
     }
 

@@ -8,6 +8,7 @@ using OrleansMl.Client.Typed.Continuous;
 using OrleansMl.Client.Typed.Explanations;
 using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Client.Typed.Routing;
+using OrleansMl.Client.Typed.Rules;
 using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
@@ -49,6 +50,12 @@ internal sealed partial class Predictor<TRow, TLabel>(
 
     /// <summary>Null unless the rows have a routing key.</summary>
     public RowRouting<TRow>? Routing { get; init; }
+
+    /// <summary>The application's rule, whose prediction is sent with each row; null if it has none.</summary>
+    public ApplicationRule<TRow, TLabel>? Rule { get; init; }
+
+    /// <summary>How the version that was last selected takes the rule's predictions; null without a rule.</summary>
+    public RuleColumn? RuleColumn => _current?.Binding.Rule;
 
     /// <summary>Forgets the versions' descriptions, which change with the settings of continuous training.</summary>
     public Task RebindAsync(CancellationToken cancellationToken)
@@ -167,6 +174,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
         if (Calibration?.First is { IsCompleted: false } calibrated)
             await calibrated.WaitAsync(cancellationToken);
 
+        var ruled = Rule?.CallAll(rows);
         InferenceCallOptions? pinned = null;
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
@@ -175,12 +183,13 @@ internal sealed partial class Predictor<TRow, TLabel>(
             InferenceResponse response;
             try
             {
+                var inputs = binding.Extras.AddTo(binding.Inputs.Make(rows, notes), rows);
                 response = await cluster.InferAsync(
                     name,
                     new()
                     {
-                        Inputs = binding.Extras.AddTo(binding.Inputs.Make(rows, notes), rows),
-                        Parameters = parameters,
+                        Inputs = binding.Rule?.AddTo(inputs, ruled!) ?? inputs,
+                        Parameters = binding.IsRule ? InferenceParameters.None : parameters,
                     },
                     pinned
                         ?? (key is null ? selected.Options : selected.Options with { Key = key }),
@@ -214,6 +223,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
                 if (
                     served.Version == response.Version
                     && (ReferenceEquals(served, binding) || served.Inputs.Fits(binding.Inputs))
+                    && (served.IsRule == binding.IsRule || parameters.Explain is null)
                 )
                     return read(
                         response,
@@ -222,6 +232,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
                             served,
                             response,
                             rows,
+                            ruled,
                             ReferenceEquals(served, binding) ? notes : null
                         )
                     );
@@ -329,6 +340,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
         Binding served,
         InferenceResponse response,
         IReadOnlyList<TRow> rows,
+        RuleValue<TLabel>[]? ruled,
         RowNotes? notes
     )
     {
@@ -340,7 +352,9 @@ internal sealed partial class Predictor<TRow, TLabel>(
 
         var calibration = Calibration?.Current;
         Calibration?.Observe(response.Version);
-        for (var row = 0; Calibration is not null && calibration is null && row < rows.Count; row++)
+        var isCalibrated =
+            Calibration is not null && (!served.IsRule || served.Labels.IsRegression);
+        for (var row = 0; isCalibrated && calibration is null && row < rows.Count; row++)
             notes.Add(
                 row,
                 "calibration",
@@ -353,6 +367,10 @@ internal sealed partial class Predictor<TRow, TLabel>(
         var predictions = served.Labels.Read(response, rows.Count, notes, calibration);
         foreach (var (subject, note) in notes.BySubject?.AsEnumerable() ?? [])
             WarnOnce(served, subject, note);
+        if (served.IsRule)
+            Rule!.Complete(predictions, ruled!, served.Labels);
+        else if (ApplicationRule<TRow, TLabel>.DescribeFailure(ruled) is { } failure)
+            WarnOnce(served, "rule", failure);
         return predictions;
     }
 
@@ -425,11 +443,18 @@ internal sealed partial class Predictor<TRow, TLabel>(
         if (_versions.Count >= MaxVersions)
             _versions.Clear();
 
+        var rule = new RuleColumn(model);
+        if (rule.IsServed && Rule is null)
+            throw new InvalidInputException(
+                $"The model '{name}' is served by an application's rule, because no trained version has beaten it. Register it with AddModel, and set Rule in its options."
+            );
+
         var created = new Binding(
             model.Version,
-            new InputMapping<TRow>(model, label),
+            new InputMapping<TRow>(rule.Remove(), label),
             new LabelReader<TLabel>(model, label),
-            new ExtraColumns<TRow>(model, label, Windows?.Time)
+            new ExtraColumns<TRow>(model, label, Windows?.Time),
+            Rule is null ? null : rule
         );
         _versions[model.Version] = created;
         return created;
@@ -442,9 +467,12 @@ internal sealed partial class Predictor<TRow, TLabel>(
         int Version,
         InputMapping<TRow> Inputs,
         LabelReader<TLabel> Labels,
-        ExtraColumns<TRow> Extras
+        ExtraColumns<TRow> Extras,
+        RuleColumn? Rule
     )
     {
+        public bool IsRule => Rule?.IsServed is true;
+
         /// <summary>The subjects of the notes that were logged, so that a frequent one does not flood the log.</summary>
         public ConcurrentDictionary<string, bool> Logged { get; } = new(StringComparer.Ordinal);
     }

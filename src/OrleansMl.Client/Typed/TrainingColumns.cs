@@ -1,9 +1,12 @@
+using System.Text;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Retraining;
 
 namespace OrleansMl.Client.Typed;
 
@@ -128,13 +131,28 @@ internal sealed class TrainingColumns<TRow>
             Splits = Options.Splits,
             ColumnKinds = _columns
                 .Where(column => column.Kind is not ColumnKind.Vector)
-                .ToDictionary(column => column.Column, column => column.Kind!.Value),
+                .Select(column => (column.Column, column.Kind!.Value))
+                .Concat(
+                    Options.Rule is null ? [] : [(RetrainingPolicy.RuleColumn, ColumnKind.Text)]
+                )
+                .ToDictionary(),
         };
+
+    /// <summary>The members that are uploaded.</summary>
+    public IReadOnlyList<RowMember> Members => _columns;
 
     /// <summary>Writes a row as a JSON object.</summary>
     public ReadOnlyMemory<byte> Write(TRow row)
     {
         var values = RowType.Write(row, _columns);
+        if (Options.Rule is { } rule)
+            values = (byte[])
+                [
+                    .. values.Span[..^1],
+                    .. Encoding.UTF8.GetBytes(
+                        $",\"{RetrainingPolicy.RuleColumn}\":{JsonSerializer.Serialize(rule(row))}}}"
+                    ),
+                ];
         if (_key.Count == 0 || _columns.Count == 0)
             return values;
 

@@ -98,5 +98,8 @@ public sealed record TrainingOptions<TRow>
     /// <summary>The labels of the host's models; null for those that the context knows.</summary>
     internal IReadOnlyList<RegisteredLabel>? OtherLabels { get; init; }
 
+    /// <summary>Returns the prediction of the serving rule, which is uploaded with each row so that the version can be compared with it.</summary>
+    internal Func<TRow, string?>? Rule { get; init; }
+
     internal bool HasKind => _kind is not null;
 }

@@ -89,6 +89,8 @@ internal sealed class RetrainingStatuses(
             Policy = policy,
             LeadOverConstant = race?.State.AgainstConstant.FindLead(race.Loss),
             LeadOverFirstVersion = race?.State.AgainstFirst.FindLead(race.Loss),
+            LeadOverRule = policy.HasRule ? race?.State.Rule.Scores.FindLead(race.Task) : null,
+            RuleOutcomes = policy.HasRule ? state.Race.Rule.Known.Counts : null,
             PendingOutcomes = await triggers.CountAsync(
                 model,
                 policy,
@@ -116,6 +118,7 @@ internal sealed class RetrainingStatuses(
             DescribeHeld(status, state, last),
             state.Collecting.SilenceAlert?.Message,
             race?.Describe(),
+            policy.HasRule ? race?.State.Rule.Describe(race.Task) : null,
             DescribeProposal(snapshot, last),
             state.Delays?.Describe(),
             DescribeWaiting(status),

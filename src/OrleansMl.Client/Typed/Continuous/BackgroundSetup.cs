@@ -24,11 +24,26 @@ internal sealed partial class BackgroundSetup(
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxRetry = TimeSpan.FromMinutes(1);
 
+    private readonly TaskCompletionSource _served = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
+
     // Ends with the running attempt's error, or with null once the model is set up.
     private volatile TaskCompletionSource<Exception?> _attempt = NewAttempt();
     private volatile Exception? _failure;
+    private volatile bool _isHopeless;
     private volatile bool _wasMissing;
     private volatile bool _isServed;
+
+    /// <summary>Runs after the setup has succeeded, until it ends or the host stops.</summary>
+    public Func<CancellationToken, Task>? FollowUp { get; init; }
+
+    /// <summary>Lets calls through before the setup has ended.</summary>
+    public void BeginServing()
+    {
+        _isServed = true;
+        _served.TrySetResult();
+    }
 
     /// <summary>Repeats the setup until it succeeds or the host stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
@@ -58,10 +73,13 @@ internal sealed partial class BackgroundSetup(
             await retry.ExecuteAsync(AttemptAsync, stopping);
             _isServed = true;
             _attempt.SetResult(null);
+            await (FollowUp?.Invoke(stopping) ?? Task.CompletedTask);
         }
         catch (Exception) when (stopping.IsCancellationRequested)
         {
-            _attempt.SetResult(new OperationCanceledException("The host has stopped.", stopping));
+            _attempt.TrySetResult(
+                new OperationCanceledException("The host has stopped.", stopping)
+            );
         }
     }
 
@@ -70,6 +88,7 @@ internal sealed partial class BackgroundSetup(
         LogFailed(ml.Logger, model, retryDelay.TotalSeconds, error.Message, error);
         var failed = _attempt;
         _failure = error;
+        _isHopeless = IsLasting(error) || retryDelay > VersionSelector.TrainingWait / 4;
         _wasMissing = false;
         _attempt = NewAttempt();
         failed.SetResult(error);
@@ -135,7 +154,11 @@ internal sealed partial class BackgroundSetup(
         var attempt = _attempt.Task;
         if (_wasMissing || !await IsServedAsync(cancellationToken))
         {
-            await ((Task)attempt)
+            // No call waits for a retry that is far off, or that will fail in the same way.
+            if (_isHopeless)
+                throw DescribeMissing();
+
+            await ((Task)Task.WhenAny(attempt, _served.Task))
                 .WaitAsync(VersionSelector.TrainingWait, TimeProvider.System, cancellationToken)
                 .ConfigureAwait(
                     ConfigureAwaitOptions.SuppressThrowing

@@ -18,6 +18,13 @@ internal sealed partial class CalibrationCache(IClusterCalls cluster, string mod
 
     public Calibration? Current => _current;
 
+    /// <inheritdoc cref="RetrainingStatus.RuleOutcomes"/>
+    public IReadOnlyDictionary<string, IReadOnlyDictionary<string, double>>? RuleOutcomes
+    {
+        get;
+        private set;
+    }
+
     /// <summary>Completes once a read was attempted, or has taken too long for a prediction to wait.</summary>
     public Task First
     {
@@ -51,7 +58,7 @@ internal sealed partial class CalibrationCache(IClusterCalls cluster, string mod
     {
         try
         {
-            Set((await cluster.GetRetrainingAsync(model, cancellationToken)).Calibration);
+            Set(await cluster.GetRetrainingAsync(model, cancellationToken));
             _hasFailed = false;
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
@@ -64,10 +71,12 @@ internal sealed partial class CalibrationCache(IClusterCalls cluster, string mod
     }
 
     // Reads can overtake each other.
-    public void Set(Calibration? calibration)
+    public void Set(RetrainingStatus status)
     {
+        var calibration = status.Calibration;
         lock (_lock)
         {
+            RuleOutcomes = status.RuleOutcomes;
             if (calibration is not null && !(calibration.At < _current?.At))
                 _current = calibration;
             _first ??= Task.CompletedTask;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Typed.Continuous;
 
@@ -23,14 +22,16 @@ internal sealed partial class FirstTraining(
         rows ?? throw new InvalidOperationException("The function 'rows' returned null.");
 
     /// <summary>Trains a version, unless one was trained for the class and the options.</summary>
-    /// <param name="train">Gets a scope of its own, in which to read the rows.</param>
+    /// <param name="train">Gets a scope of its own, in which to read the rows, and returns the version.</param>
+    /// <param name="again">Whether to train even so.</param>
     public async Task EnsureAsync(
-        Func<IServiceProvider, Task<TrainingRunSnapshot>> train,
+        Func<IServiceProvider, Task<int>> train,
+        bool again,
         CancellationToken cancellationToken
     )
     {
         var model = await Cluster.FindModelAsync(name, cancellationToken);
-        if (marks.Find(model) is { } version)
+        if (!again && marks.Find(model) is { } version)
         {
             await FinishPromotionAsync(version, cancellationToken);
             return;
@@ -39,7 +40,7 @@ internal sealed partial class FirstTraining(
         if (_trained is null || model?.HasVersion(_trained.Value) is not true)
         {
             await using var scope = services.CreateAsyncScope();
-            _trained = (await train(scope.ServiceProvider)).Version!.Value.Version;
+            _trained = await train(scope.ServiceProvider);
         }
 
         await marks.SetAsync(Cluster, name, _trained.Value, cancellationToken);

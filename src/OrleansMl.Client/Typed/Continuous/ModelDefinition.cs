@@ -3,6 +3,7 @@ using System.Text.Json;
 using OrleansMl.Client.Rows;
 using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Client.Typed.Routing;
+using OrleansMl.Client.Typed.Rules;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Retraining;
@@ -14,6 +15,7 @@ namespace OrleansMl.Client.Typed.Continuous;
 internal sealed class ModelDefinition<TRow, TLabel>
 {
     private const int MaxKept = 20;
+    private const int MaxListed = 1_000;
     private const int MaxOutcomes = 100_000;
     private const int MaxWaitDays = 400;
     private const double MinInterval = 0.5;
@@ -53,6 +55,7 @@ internal sealed class ModelDefinition<TRow, TLabel>
         );
 
         Check(options);
+        Rule = options.Rule is { } rule ? new(rule, IsQuantity) : null;
         RoutingKey = RowRouting<TRow>.Select(options.RoutingKey, Label) ?? Columns.Roles.Key;
         Policy = new()
         {
@@ -67,6 +70,16 @@ internal sealed class ModelDefinition<TRow, TLabel>
             Durable = options.Durable,
             Interval = options.Interval,
             Calibrate = options.Calibrate,
+            HasRule = Rule is not null,
+            CandidateInputs = ListCandidates(),
+            Classes = Label.Type.IsEnum
+                ? Enum.GetValues(Label.Type)
+                    .Cast<object>()
+                    .Select(Cells.ToText)
+                    .Distinct()
+                    .Take(MaxListed)
+                    .ToArray()
+                : null,
         };
 
         // These are settings of the loop, so they are no part of the fingerprint, and changing them does not train again.
@@ -93,6 +106,8 @@ internal sealed class ModelDefinition<TRow, TLabel>
     public TrainingColumns<TRow> Columns { get; }
 
     public RetrainingPolicy Policy { get; }
+
+    public ApplicationRule<TRow, TLabel>? Rule { get; }
 
     public RowMember? RoutingKey { get; }
 
@@ -126,6 +141,50 @@ internal sealed class ModelDefinition<TRow, TLabel>
             : label;
     }
 
+    /// <summary>Describes the model for a cluster that has none of its rows. A search needs rows, so default settings take its place.</summary>
+    public RuleRegistration DescribeRule()
+    {
+        var options =
+            Training.Kind is ModelKind.Auto
+                ? Training with
+                {
+                    Kind = ModelKind.Trees,
+                    Budget = null,
+                    Yaml = null,
+                }
+                : Training;
+        var columns = new TrainingColumns<TRow>(Label, options);
+        var document = TrainingDocument.ForTraining(Name, options.Dataset ?? Name, Label, columns);
+        return new()
+        {
+            Config = $"{document.TrimEnd()}\nrow_class: \"{RowClass}\"\n",
+            Columns = columns.Members.ToDictionary(
+                member => member.Column,
+                member => member.Kind!.Value
+            ),
+        };
+    }
+
+    // The keys and the time of windows are among them, because a window that the champion has dropped is still looked up.
+    private string[] ListCandidates() =>
+        Columns
+            .Members.Where(member =>
+                member.Kind is not ColumnKind.Vector
+                && member.Name != Label.Name
+                && member.Name != Columns.Roles.KnownAt?.Name
+                && member.Name != Columns.Roles.Weight?.Name
+                && !Columns.Excluded.Contains(member.Column)
+            )
+            .Concat(
+                Columns.Windows is { } plan
+                    ? [plan.Time, .. plan.Windows.Select(window => window.By)]
+                    : []
+            )
+            .Select(member => member.Column)
+            .Distinct()
+            .Take(MaxListed)
+            .ToArray();
+
     private void Check(ModelOptions<TRow, TLabel> options)
     {
         var problem = options switch
@@ -150,6 +209,9 @@ internal sealed class ModelDefinition<TRow, TLabel>
                 $"Interval needs a quantity, but {Label.Place} is a class. Set Calibrate instead.",
             { Calibrate: true } when IsQuantity =>
                 $"Calibrate needs a class, but {Label.Place} is a quantity. Set Interval instead.",
+            { Rule.Method: { DeclaringType: not null } rule }
+                when new MemberReaders(Label).Contains(rule) =>
+                $"Rule: expected a function of what is known at prediction time, but it reads the label {Label.Place}.",
             { Training.TrackOutcomes: false } =>
                 "Training.TrackOutcomes: expected true, because AddModel learns from outcomes. Use TrainAsync for a model that does not.",
             _ when Columns.Roles.Weight is { } weight

@@ -12,6 +12,8 @@ namespace OrleansMl.Client.Typed.Continuous;
 /// <summary>The predictor of <c>AddModel</c>. It sets its model up, and holds calls back until a version serves the class.</summary>
 internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
 {
+    private static readonly TimeSpan UpgradeCheckInterval = TimeSpan.FromMinutes(1);
+
     private readonly Predictor<TRow, TLabel> _predictor;
     private readonly ModelSetup<TRow, TLabel> _setup;
     private readonly CalibrationCache? _calibration;
@@ -47,9 +49,18 @@ internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
         {
             Windows = definition.Columns.Windows?.For(definition.Name),
             Calibration = _calibration,
+            Rule = definition.Rule is null
+                ? null
+                : definition.Rule with
+                {
+                    Status = _calibration ?? new(ml.Cluster, definition.Name, ml.Logger),
+                },
             Routing = RowRouting<TRow>.Of(definition.RoutingKey),
         };
-        Setup = new(ml, definition.Name, typeof(TRow), _predictor.CheckAsync, SetUpOnceAsync);
+        Setup = new(ml, definition.Name, typeof(TRow), CheckLoopAsync, SetUpOnceAsync)
+        {
+            FollowUp = AddRuleAsync,
+        };
     }
 
     public string Name => _predictor.Name;
@@ -58,12 +69,59 @@ internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
 
     private async Task SetUpOnceAsync(CancellationToken stopping)
     {
+        if (await _setup.StartRuleAsync(stopping))
+        {
+            await _predictor.RebindAsync(stopping);
+            await _predictor.Rule!.Status!.ReadAsync(stopping);
+            Setup.BeginServing();
+        }
+
         await _setup.TrainAsync(stopping);
         await _predictor.CheckAsync(stopping);
-        await _setup.StartLoopAsync(stopping);
+        await _setup.StartLoopAsync(waits: true, stopping);
         await _predictor.RebindAsync(stopping);
         if (_calibration is not null)
             await _calibration.ReadAsync(stopping);
+    }
+
+    // Another silo may have registered the rule, but not turned its loop on yet.
+    private async Task CheckLoopAsync(CancellationToken cancellationToken)
+    {
+        await _predictor.CheckAsync(cancellationToken);
+        if (_predictor.RuleColumn is { IsServed: true, IsKept: false })
+            throw new InvalidInputException($"Continuous training of the model '{Name}' is off.");
+    }
+
+    private async Task AddRuleAsync(CancellationToken stopping)
+    {
+        for (var isDeferred = _setup.IsRuleDeferred; isDeferred; )
+        {
+            await Task.Delay(UpgradeCheckInterval, TimeProvider.System, stopping);
+            try
+            {
+                await _setup.StartLoopAsync(waits: false, stopping);
+                await _predictor.RebindAsync(stopping);
+                isDeferred = _setup.IsRuleDeferred;
+            }
+            catch (Exception error) when (error is OrleansMlException or InvalidInputException)
+            {
+                // Silos restart during an upgrade.
+            }
+        }
+    }
+
+    /// <summary>Waits for a version. Returns why there is none if the rule can predict instead, and otherwise null.</summary>
+    private async ValueTask<string?> FindObstacleAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Setup.WaitForVersionAsync(cancellationToken);
+            return null;
+        }
+        catch (OrleansMlException error) when (_predictor.Rule is not null)
+        {
+            return error.Message;
+        }
     }
 
     public Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) =>
@@ -77,7 +135,8 @@ internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
         CancellationToken cancellationToken = default
     )
     {
-        await Setup.WaitForVersionAsync(cancellationToken);
+        if (await FindObstacleAsync(cancellationToken) is { } obstacle)
+            return _predictor.Rule!.PredictAlone(row, obstacle);
         return await _predictor.PredictAsync(row, cancellationToken);
     }
 
@@ -86,7 +145,8 @@ internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
         CancellationToken cancellationToken = default
     )
     {
-        await Setup.WaitForVersionAsync(cancellationToken);
+        if (await FindObstacleAsync(cancellationToken) is { } obstacle)
+            return rows.Select(row => _predictor.Rule!.PredictAlone(row, obstacle)).ToArray();
         return await _predictor.PredictManyAsync(rows, cancellationToken);
     }
 

@@ -18,6 +18,9 @@ internal static class ExplanationReader
         Prediction<TLabel> prediction
     )
     {
+        if (prediction.Source is PredictionSource.Rule)
+            return new() { Prediction = prediction };
+
         var outputs = response
             .Outputs.Where(output => output.Name.StartsWith(Prefix, StringComparison.Ordinal))
             .ToList();

@@ -238,7 +238,12 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
     {
         var version = run.Version!.Value.Version;
         var isPromoted = outcome is TrainingOutcome.Promoted or TrainingOutcome.Unchanged;
-        var reason = Explain(outcome, version, promotion.Reason.TrimEnd('.'));
+        var isChallenger = request.ChallengesRule && outcome is TrainingOutcome.Rejected;
+        var reason = Explain(
+            isChallenger ? TrainingOutcome.Pending : outcome,
+            version,
+            promotion.Reason.TrimEnd('.')
+        );
         var effects = promotion.Effects ?? [];
         List<string> warnings =
         [
@@ -249,10 +254,10 @@ internal sealed class ModelTraining(IClusterCalls cluster, TrainingRequest reque
                 .Select(effect => $"{effect}"),
         ];
 
-        var served = await FindServedAsync(warnings);
+        var served = isChallenger ? null : await FindServedAsync(warnings);
         if (served is not null && served != version)
             reason += Invariant($" Version {served} serves the predictions.");
-        if (!isPromoted || served < version)
+        if (!(isPromoted || isChallenger) || served < version)
             warnings.Add(reason);
 
         return new()

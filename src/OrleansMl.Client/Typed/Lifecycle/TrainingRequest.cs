@@ -26,6 +26,9 @@ internal sealed record TrainingRequest
 
     public bool AlwaysPromote { get; init; }
 
+    /// <summary>Whether a rule serves, so that it is no surprise if the version does not go live at once.</summary>
+    public bool ChallengesRule { get; init; }
+
     /// <summary>Whether the document describes a search, which ends in a run.</summary>
     public bool IsSearch { get; init; }
 }

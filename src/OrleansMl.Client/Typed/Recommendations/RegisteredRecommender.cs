@@ -114,7 +114,11 @@ internal sealed class RegisteredRecommender<TRow, TUser, TItem> : IRecommender<T
                     )
                 )
                     .Result
-                    .Run,
+                    .Run
+                    .Version!
+                    .Value
+                    .Version,
+            again: false,
             stopping
         );
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using OrleansMl.Client.Typed.Lifecycle;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
@@ -54,7 +55,34 @@ internal sealed class WindowHistory(IClusterCalls cluster, WindowEvents events) 
     public async Task DeclareAsync(string run, CancellationToken cancellationToken)
     {
         await ImportAsync(events.Name, Fingerprints.Of(_spool.Hash, run), cancellationToken);
+        await SaveViewsAsync(cancellationToken);
+    }
 
+    /// <summary>Like <see cref="DeclareAsync"/>, for a model without rows. An existing history stays.</summary>
+    public async Task DeclareWithoutRowsAsync(CancellationToken cancellationToken)
+    {
+        if (await cluster.FindTopicAsync(events.Name, cancellationToken) is null)
+        {
+            // A dataset needs a row to have columns. This one is too old for any window.
+            var row = events.Import.ColumnKinds!.ToDictionary(
+                column => column.Key,
+                column =>
+                    column.Value switch
+                    {
+                        ColumnKind.Date => DateTime.UnixEpoch,
+                        ColumnKind.Text => "none",
+                        _ => (object)0,
+                    }
+            );
+            await _spool.AddAsync(JsonSerializer.SerializeToUtf8Bytes(row), cancellationToken);
+            await ImportAsync(events.Name, cancellationToken);
+        }
+
+        await SaveViewsAsync(cancellationToken);
+    }
+
+    private async Task SaveViewsAsync(CancellationToken cancellationToken)
+    {
         // A new history reads the topic from its beginning, which must then still have the events that the windows reach.
         var hours = events.Longest.TotalHours + TopicSpec.Default.RetentionHours;
         var topic = await cluster.FindTopicAsync(events.Name, cancellationToken);

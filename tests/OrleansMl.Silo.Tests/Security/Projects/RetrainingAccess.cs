@@ -21,5 +21,7 @@ internal static class RetrainingAccess
         IModelRetrainingGrain.RunAsync
         PUT /api/v1/models/{model}/retraining
         IModelRetrainingGrain.StartAsync
+        PUT /api/v1/models/{model}/retraining/rule
+        IModelRetrainingGrain.RegisterRuleAsync
         """;
 }
