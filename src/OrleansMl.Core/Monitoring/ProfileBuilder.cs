@@ -156,6 +156,7 @@ public static class ProfileBuilder
             IsOutput = isOutput,
             Datatype = isDescribed ? "FP64" : tensor.Datatype,
             IsCategory = isText,
+            IsDate = tensor.Kind is ColumnKind.Date,
             ImputedInteger = tensor is { Datatype: "INT64", Kind: ColumnKind.Integer }
                 ? tensor.ImputedValue
                 : null,

@@ -3,6 +3,7 @@ using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Monitoring;
+using OrleansMl.Services.Retraining.Reporting;
 using OrleansMl.Services.Retraining.Rules;
 
 namespace OrleansMl.Services.Retraining;
@@ -25,6 +26,7 @@ internal sealed class CollectStep(
     HeldRows heldRows,
     FirstCalibration firstCalibration,
     RaceScoring race,
+    OutcomeScoring scoring,
     MatureOutcomes mature,
     YoungOutcomes young,
     ErasedOutcomes erased,
@@ -216,6 +218,7 @@ internal sealed class CollectStep(
         // A write of an earlier attempt that comes after this read causes a conflict instead of a second row.
         var held = await datasets.FindAsync(cycle.HeldDataset, version: null, stop);
         (rows, outcomes) = await provisional.ReplaceAsync(cycle, rows, outcomes, stop);
+        outcomes = await scoring.AddAsync(cycle, rows, outcomes, stop);
         (rows, held, var added, var corrected) = await corrections.ApplyAsync(
             cycle,
             rows,

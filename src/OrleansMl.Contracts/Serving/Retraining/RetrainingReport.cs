@@ -65,7 +65,7 @@ public sealed record RetrainingReport
         init;
     }
 
-    /// <summary>The outcomes that the losses and costs describe: all collected ones, except those that are held for their labels.</summary>
+    /// <summary>The outcomes that the losses and costs describe: all collected ones, except those with a doubtful or an earlier label, and the open rows of a training table.</summary>
     [Id(14)]
     public long Scored { get; init; }
 

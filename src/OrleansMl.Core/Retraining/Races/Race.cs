@@ -52,6 +52,13 @@ public sealed class Race
         return [.. Enumerable.Range(0, size).Select(i => counted[(long)i * counted.Length / size])];
     }
 
+    /// <summary>Returns the constant as it was known at some times, oldest first. The first stands for all earlier times.</summary>
+    /// <param name="served">Any prediction of the model, for its spelling of the classes.</param>
+    public List<KnownConstant> FindConstants(DatasetManifest rows, PredictedValue served) =>
+        State.Constants is []
+            ? [KnownConstant.Of(_cycle.Champion, rows, served)]
+            : [.. State.Constants];
+
     /// <summary>Returns the state after some newly collected outcomes.</summary>
     /// <param name="sound">At least one, in the order of their predictions.</param>
     /// <param name="rows">The dataset without them.</param>
@@ -67,12 +74,7 @@ public sealed class Race
         var weighted = sound.Select(row => (Row: row, Weight: Loss.WeightOf(row))).ToList();
         var counted = weighted.FindAll(each => Counts(each.Row));
         var discount = Math.Exp(-1.0 / Memory);
-        List<KnownConstant> constants =
-        [
-            .. State.Constants is []
-                ? [KnownConstant.Of(task, rows, sound[0].Prediction.Value)]
-                : State.Constants,
-        ];
+        var constants = FindConstants(rows, sound[0].Prediction.Value);
         var predictions = constants.ConvertAll(constant => constant.Predict(task));
         var againstConstant = Loss.RatesConstants
             ? State.AgainstConstant.Add(
@@ -173,20 +175,10 @@ public sealed class Race
     private static RaceState Follow(Cycle cycle)
     {
         var race = cycle.State.Race;
-        var moves = cycle.Moves.ToList();
-
-        // The versions that cycles created are listed until they are deleted.
-        if (
-            moves.Find(move =>
-                cycle.Snapshot.IsServable(move.To!.Value)
-                && cycle.State.Versions.All(each => each.Version != move.To)
-            )
-                is { } own
-            && own.To != race.First
-        )
+        if (cycle.OwnTrainings.FirstOrDefault() is { } own && own.To != race.First)
             race = new() { First = own.To, Since = own.From is null ? default : own.At };
 
-        return moves.Find(EndsTallies) is { } last && last.At > race.Since
+        return cycle.Moves.FirstOrDefault(EndsTallies) is { } last && last.At > race.Since
             ? race with
             {
                 Since = last.At,

@@ -20,11 +20,7 @@ internal sealed class DecisionCosts
             PositiveClasses.FindRecorded(task.Version, task.Config.Outputs[0].Name) ?? classes[1]
         ) ?? classes[1];
         _negative = classes.First(name => name != Positive);
-        if (
-            task.Config.Outputs[0].Threshold is { } threshold
-            && (threshold.FalsePositiveCost ?? threshold.FalseNegativeCost) is not null
-        )
-            _costs = (threshold.FalsePositiveCost ?? 1, threshold.FalseNegativeCost ?? 1);
+        _costs = task.Costs;
     }
 
     /// <summary>Null unless the model has two classes.</summary>

@@ -22,9 +22,7 @@ public static class OutcomeScores
         var race = new Race(cycle);
         var costs = new DecisionCosts(cycle.Champion);
         var calibration = cycle.State.Calibration.Find(cycle.Policy);
-        List<KnownConstant> constants = race.State.Constants is []
-            ? [KnownConstant.Of(cycle.Champion, rows, outcomes[0].Prediction.Value)]
-            : [.. race.State.Constants];
+        var constants = race.FindConstants(rows, outcomes[0].Prediction.Value);
         var ofConstants = constants.ConvertAll(constant =>
             race.Loss.RatesConstants && constant.Weight > 0
                 ? costs.Decide(constant.Predict(cycle.Champion))
@@ -48,6 +46,11 @@ public static class OutcomeScores
             var cell = new float[RowScores.Length];
             var truth = outcome.Truth!.Value;
             var served = outcome.Prediction;
+
+            // Nobody acted on the open rows of a table.
+            if (!served.IsServed)
+                return cell;
+
             new RowScores(cell).Weight = race.Loss.WeightOf(outcome);
             Set(
                 Contender.Served,

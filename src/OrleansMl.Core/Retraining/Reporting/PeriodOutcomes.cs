@@ -1,12 +1,14 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Retraining.Races;
 
 namespace OrleansMl.Core.Retraining.Reporting;
 
 /// <summary>Counts and scores the rows of a model's datasets that were predicted in a period.</summary>
-public sealed class PeriodOutcomes(DateTimeOffset since, DateTimeOffset until)
+/// <param name="label">The column that the model predicts now.</param>
+public sealed class PeriodOutcomes(DateTimeOffset since, DateTimeOffset until, string label)
 {
     private static readonly Contender[] Contenders = Enum.GetValues<Contender>();
 
@@ -20,19 +22,20 @@ public sealed class PeriodOutcomes(DateTimeOffset since, DateTimeOffset until)
     private long _rows;
 
     /// <summary>Returns the columns of a dataset that <see cref="Add"/> needs.</summary>
-    public static IReadOnlyList<DatasetColumn> SelectColumns(DatasetManifest dataset) =>
-        [
-            .. dataset.Schema.IntersectBy(
-                [OutcomeColumns.Time.Name, OutcomeColumns.Scores.Name, OutcomeColumns.Cause.Name],
-                column => column.Name
-            ),
-        ];
+    public IReadOnlyList<DatasetColumn> SelectColumns(DatasetManifest dataset)
+    {
+        List<string> names = [OutcomeColumns.Time.Name, OutcomeColumns.Scores.Name];
+        if (dataset.Schema.Any(column => column.Name == OutcomeColumns.Cause.Name))
+            names.AddRange(OutcomeColumns.Cause.Name, label);
+        return [.. dataset.Schema.IntersectBy(names, column => column.Name)];
+    }
 
     public void Add(DatasetBatch batch, IReadOnlyList<DatasetColumn> schema)
     {
         var times = Find(OutcomeColumns.Time)!;
         var scores = Find(OutcomeColumns.Scores)?.Vectors;
         var causes = Find(OutcomeColumns.Cause)?.Texts;
+        var labels = OutcomeColumns.IndexOf(schema, label);
         for (var row = 0; row < batch.Rows; row++)
         {
             if (
@@ -47,10 +50,16 @@ public sealed class PeriodOutcomes(DateTimeOffset since, DateTimeOffset until)
             if (cause is not null)
                 _held[cause] = _held.GetValueOrDefault(cause) + 1;
 
-            // Broken inputs and undone versions did their harm, but a doubtful label says nothing about a prediction.
-            if (scores is not null && !HoldReason.ConcernsLabel(cause))
+            // Broken inputs and undone versions did their harm, but a doubtful or earlier label says nothing about this model.
+            if (
+                scores is not null
+                && (cause is null || (!HoldReason.ConcernsLabel(cause) && HasLabel(row)))
+            )
                 Add(RowScores.At(scores, row));
         }
+
+        bool HasLabel(int row) =>
+            labels >= 0 && RowId.TextOf(schema[labels], batch.Columns[labels], row) is not null;
 
         ColumnBatch? Find(DatasetColumn column) =>
             batch.Columns.ElementAtOrDefault(OutcomeColumns.IndexOf(schema, column.Name));

@@ -38,6 +38,9 @@ public static class ReportVerdict
             return $"The {Plurals.Count(report.Scored, "scored outcome")} have no baseline to be compared with{caveat}.";
 
         var (served, other) = FiguresOf(score);
+        if (name == baselines[0].Name && score.Loss == score.ServedLoss)
+            return $"The served predictions were those of the rule, on {Plurals.Count(score.Rows, "outcome")}{caveat}.";
+
         var conclusion = (score.IsDifferenceClear, served < other) switch
         {
             (true, true) => $"were better than {name}",

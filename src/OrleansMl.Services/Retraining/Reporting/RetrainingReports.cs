@@ -48,10 +48,12 @@ internal sealed class RetrainingReports(
         if (serving.Policy.Retraining is null)
             throw Cycles.CreateOffError(model);
 
-        var loss = new RaceLoss(RetrainedTask.Of(served));
+        var task = RetrainedTask.Of(served);
+        var loss = new RaceLoss(task);
         var state = await store.GetStateAsync(model, cancellationToken);
         var counts = await events.CountAsync(snapshot, state, since, end, cancellationToken);
-        var outcomes = await ReadOutcomesAsync(model, since, end, cancellationToken);
+        var outcomes = new PeriodOutcomes(since, end, task.Label);
+        await ReadAsync(model, outcomes, cancellationToken);
         var (all, open, waiting) = await history.CountPredictionsAsync(
             model,
             since,
@@ -84,21 +86,19 @@ internal sealed class RetrainingReports(
         long Count(LoopEventKind kind) => counts.GetValueOrDefault(kind);
     }
 
-    private async Task<PeriodOutcomes> ReadOutcomesAsync(
+    private async Task ReadAsync(
         string model,
-        DateTimeOffset since,
-        DateTimeOffset until,
+        PeriodOutcomes outcomes,
         CancellationToken cancellationToken
     )
     {
-        var outcomes = new PeriodOutcomes(since, until);
         var found = await Task.WhenAll(
             datasets.FindAsync(RetrainingNames.Dataset(model), version: null, cancellationToken),
             datasets.FindAsync(RetrainingNames.HeldDataset(model), version: null, cancellationToken)
         );
         foreach (var dataset in found.Where(each => OutcomeColumns.CountOutcomes(each) > 0))
         {
-            var columns = PeriodOutcomes.SelectColumns(dataset!);
+            var columns = outcomes.SelectColumns(dataset!);
             foreach (var shard in dataset!.Shards)
             {
                 var batches = await datasets.ReadAsync(shard, columns, cancellationToken);
@@ -112,7 +112,5 @@ internal sealed class RetrainingReports(
                 );
             }
         }
-
-        return outcomes;
     }
 }
