@@ -11,6 +11,7 @@ namespace OrleansMl.Client.Typed;
 internal sealed partial class Predictor<TRow, TLabel>
 {
     private readonly UnknownKeyLog _unknownKeys = new(logger, name, TimeProvider.System);
+    private int _hasLoggedMismatch;
 
     public async Task<bool> ReportOutcomeAsync(
         string? predictionId,
@@ -22,7 +23,14 @@ internal sealed partial class Predictor<TRow, TLabel>
         var id = PredictionIds.Parse(predictionId, name).Id;
         var binding = await BindForOutcomeAsync(id.Version, cancellationToken);
         var outcome = OutcomeReports.Of(actual, binding.Labels.IsRegression);
-        return await ReportOutcomeAsync(predictionId, outcome, cancellationToken);
+        return await ReportOutcomeAsync(
+            predictionId,
+            outcome with
+            {
+                LabelName = binding.Labels.LabelName,
+            },
+            cancellationToken
+        );
     }
 
     public async Task<bool> ReportOutcomeAsync(
@@ -114,9 +122,12 @@ internal sealed partial class Predictor<TRow, TLabel>
         CancellationToken cancellationToken
     )
     {
-        var result = await cluster.ReportAsync(name, outcome, cancellationToken);
         var isJoined =
             outcome is not { Label: null, Actual: null, Spans: null, Unobservable: false };
+        if (isJoined && outcome.LabelName is null && label is not null)
+            outcome = outcome with { LabelName = await FindLabelNameAsync(cancellationToken) };
+
+        var result = await cluster.ReportAsync(name, outcome, cancellationToken);
         if (result.Late == 0 && (!isJoined || result.Quality?.Unknown == 0))
             return true;
 
@@ -125,6 +136,10 @@ internal sealed partial class Predictor<TRow, TLabel>
             _unknownKeys.Add(key);
             return false;
         }
+
+        // After a change of the label, this happens for as long as earlier cases are open.
+        if (result.Quality?.Mismatched > 0 && Interlocked.Exchange(ref _hasLoggedMismatch, 1) == 1)
+            return false;
 
         LogNotJoined(
             logger,
@@ -135,6 +150,19 @@ internal sealed partial class Predictor<TRow, TLabel>
                 : result.Quality?.Warning ?? "its prediction was not stored"
         );
         return false;
+    }
+
+    private async ValueTask<string?> FindLabelNameAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (_current ?? await SelectAsync(cancellationToken)).Binding.Labels.LabelName;
+        }
+        catch (InvalidInputException)
+        {
+            // No version fits the class, which a report does not need.
+            return label?.Column;
+        }
     }
 
     private async ValueTask<Binding> BindForOutcomeAsync(

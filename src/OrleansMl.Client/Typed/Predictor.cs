@@ -45,6 +45,9 @@ internal sealed partial class Predictor<TRow, TLabel>(
     /// <summary>The events of the class's window features, to which each predicted row is added; null if it has none.</summary>
     public WindowEvents? Windows { get; init; }
 
+    /// <summary>The member by which the class reports outcomes, if it has declared one.</summary>
+    public RowMember? Key { get; init; }
+
     /// <summary>Null unless intervals or calibrated probabilities were requested.</summary>
     public CalibrationCache? Calibration { get; init; }
 
@@ -453,7 +456,7 @@ internal sealed partial class Predictor<TRow, TLabel>(
             model.Version,
             new InputMapping<TRow>(rule.Remove(), label),
             new LabelReader<TLabel>(model, label),
-            new ExtraColumns<TRow>(model, label, Windows?.Time),
+            new ExtraColumns<TRow>(model, label, Windows?.Time, Key),
             Rule is null ? null : rule
         );
         _versions[model.Version] = created;

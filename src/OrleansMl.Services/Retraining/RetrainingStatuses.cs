@@ -79,6 +79,7 @@ internal sealed class RetrainingStatuses(
             ),
             UnknownOutcomes = state.UnknownOutcomes,
             AmbiguousOutcomes = state.AmbiguousOutcomes,
+            MismatchedOutcomes = state.MismatchedOutcomes,
         };
         if (policy.IsStopped)
             return status;
@@ -117,6 +118,9 @@ internal sealed class RetrainingStatuses(
             last,
             DescribeHeld(status, state, last),
             state.Collecting.SilenceAlert?.Message,
+            state.MismatchedOutcomes > 0
+                ? $"{Plurals.Count(state.MismatchedOutcomes, "report")} named another label than the predicted one."
+                : null,
             race?.Describe(),
             policy.HasRule ? race?.State.Rule.Describe(race.Task) : null,
             DescribeProposal(snapshot, last),

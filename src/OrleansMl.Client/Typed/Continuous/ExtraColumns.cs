@@ -16,7 +16,13 @@ internal sealed class ExtraColumns<TRow>
     private readonly RowMember? _time;
 
     /// <param name="time">The time of the predictor's window features; null if it has none.</param>
-    public ExtraColumns(ModelDescription model, RowMember? label, RowMember? time)
+    /// <param name="key">The class's own key, or null.</param>
+    public ExtraColumns(
+        ModelDescription model,
+        RowMember? label,
+        RowMember? time,
+        RowMember? key = null
+    )
     {
         var inputs = model.Signature?.Inputs ?? model.Inputs;
         foreach (var column in model.Signature?.KeptColumns ?? [])
@@ -41,6 +47,15 @@ internal sealed class ExtraColumns<TRow>
                     )
                 );
         }
+
+        // The key is the first kept column. A later class may have renamed it, and this one's reports must still find its rows.
+        if (
+            key is not null
+            && model.Signature?.KeptColumns is [not RetrainingPolicy.RuleColumn and var renamed, ..]
+            && !_kept.Exists(each => each.Member.Name == key.Name)
+            && RowType.Find(RowType.FlatMembersOf(typeof(TRow)), renamed) is null
+        )
+            _kept.Add((renamed, key));
 
         if (
             time is not null

@@ -55,6 +55,7 @@ internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
                 {
                     Status = _calibration ?? new(ml.Cluster, definition.Name, ml.Logger),
                 },
+            Key = definition.Columns.Roles.Key,
             Routing = RowRouting<TRow>.Of(definition.RoutingKey),
         };
         Setup = new(ml, definition.Name, typeof(TRow), CheckLoopAsync, SetUpOnceAsync)
@@ -180,11 +181,16 @@ internal sealed class RegisteredModel<TRow, TLabel> : IPredictor<TRow, TLabel>
         return await _predictor.ExplainByKeyAsync(key, options, cancellationToken);
     }
 
-    public Task<bool> ReportOutcomeAsync(
+    public async Task<bool> ReportOutcomeAsync(
         string? predictionId,
         TLabel actual,
         CancellationToken cancellationToken = default
-    ) => _predictor.ReportOutcomeAsync(predictionId, actual, cancellationToken);
+    )
+    {
+        // A silo with another label may have made the prediction.
+        await Setup.WaitForVersionAsync(cancellationToken);
+        return await _predictor.ReportOutcomeAsync(predictionId, actual, cancellationToken);
+    }
 
     public Task<bool> ReportOutcomeAsync(
         string? predictionId,
