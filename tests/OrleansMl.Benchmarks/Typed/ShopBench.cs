@@ -23,7 +23,6 @@ internal static class ShopBench
 
     private static readonly DateTime Start = new(2011, 3, 1);
     private static readonly TimeSpan DayLength = TimeSpan.FromSeconds(0.5);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
@@ -183,18 +182,11 @@ internal static class ShopBench
         TypedApp app,
         CancellationToken cancellationToken
     )
-    {
-        List<RetrainingStatus> statuses = [];
-        foreach (var model in (string[])[Returns, NextOrders])
-        {
-            var grain = app.Get<IGrainFactory>().GetGrain<IModelRetrainingGrain>(model);
-            RetrainingStatus status;
-            while ((status = await grain.GetAsync(cancellationToken)).IsRunning)
-                await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
-            statuses.Add(status);
-        }
-        return statuses;
-    }
+        =>
+        [
+            await app.AwaitCycleAsync(Returns, cancellationToken),
+            await app.AwaitCycleAsync(NextOrders, cancellationToken),
+        ];
 
     private static IEnumerable<BenchRow> Score(List<Served> served)
     {

@@ -7,6 +7,7 @@ using Orleans.Configuration;
 using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Client.Typed;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Monitoring.Quality;
@@ -24,6 +25,7 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
     private const int BatchRows = 500;
     private const int BatchCallers = 4;
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan CycleInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-typed-");
@@ -213,4 +215,17 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
 
     public T Get<T>()
         where T : notnull => _host!.Services.GetRequiredService<T>();
+
+    public T Get<T>(string model)
+        where T : notnull => _host!.Services.GetRequiredKeyedService<T>(model);
+
+    /// <summary>Returns the state of a model's continuous training once no cycle runs.</summary>
+    public async Task<RetrainingStatus> AwaitCycleAsync(string model, CancellationToken cancellationToken)
+    {
+        var grain = Get<IGrainFactory>().GetGrain<IModelRetrainingGrain>(model);
+        RetrainingStatus status;
+        while ((status = await grain.GetAsync(cancellationToken)).IsRunning)
+            await Task.Delay(CycleInterval, TimeProvider.System, cancellationToken);
+        return status;
+    }
 }

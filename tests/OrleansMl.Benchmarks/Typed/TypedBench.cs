@@ -21,6 +21,9 @@ internal static class TypedBench
         if (options.Only is ShopBench.Part or ShopBench.KnownPart)
             return await ShopBench.RunAsync(options, cancellationToken);
 
+        if (options.Only is RuleBench.Part)
+            return await RuleBench.RunAsync(options, cancellationToken);
+
         if (options.Only is OpenPredictionsBench.PostgreSqlPart or OpenPredictionsBench.SqlitePart)
             return await OpenPredictionsBench.RunAsync(options, cancellationToken);
 
