@@ -48,16 +48,6 @@ public sealed partial class ExampleShopTests
         var learned = await LearnAsync(newFirst);
         await OrderDuringAsync(Task.CompletedTask, (newFirst, NewName), (newSecond, NewName));
         Assert.Equal(learned + (2 * Orders), await LearnAsync(newSecond));
-
-        // Four starts, and one dataset version for each class.
-        Assert.StartsWith(
-            "200 ",
-            await newFirst.SendAsync("GET /ml/api/v1/datasets/late-orders/versions/2")
-        );
-        Assert.StartsWith(
-            "404 ",
-            await newFirst.SendAsync("GET /ml/api/v1/datasets/late-orders/versions/3")
-        );
         output.WriteLine($"{_delivered} orders were placed and delivered");
     }
 

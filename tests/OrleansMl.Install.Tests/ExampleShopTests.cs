@@ -387,8 +387,11 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
             """
         );
 
-    // Third-party packages come from the checkout's restore if possible, and ours must not end up in its cache.
     private Task RunInCopyAsync(string script) =>
+        RunInFolderAsync($"cp -r \"$ROOT/examples/shop/.\" . && mkdir temp\n{script}");
+
+    // Third-party packages come from the checkout's restore if possible, and ours must not end up in its cache.
+    private Task RunInFolderAsync(string script) =>
         Shell.CheckAsync(
             "env",
             $"--chdir={_folder}",
@@ -401,7 +404,6 @@ public sealed partial class ExampleShopTests(Packages packages, ITestOutputHelpe
             "-ec",
             """
             export NUGET_FALLBACK_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} NUGET_PACKAGES=$PWD/packages
-            cp -r "$ROOT/examples/shop/." . && mkdir temp
             """ + $"\n{script}"
         );
 }

@@ -7,7 +7,7 @@ public enum Carrier
     Ant,
 }
 
-/// <summary>The entity, the grain's state and the model's row.</summary>
+/// <summary>The grain's state and the model's row.</summary>
 [GenerateSerializer]
 public sealed record Order
 {

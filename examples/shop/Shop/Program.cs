@@ -57,15 +57,12 @@ builder.UseOrleans(silo =>
             user.IsInRole(Names.Staff) ? new OrleansMlUser(user.Identity!.Name!, "admin") : null;
     });
 });
-builder.Services.AddModel(
-    Names.Model,
-    order => order.Late,
-    services => services.GetRequiredService<ShopDb>().Orders.AsNoTracking(),
-    new()
-    {
-        Key = order => order.Id,
-        Training = new() { Kind = ModelKind.Linear },
-    }
+builder.Services.AddModel(Names.Model, order => order.Late, LateOrders.Options);
+builder.Services.AddRecommender(
+    Names.Recommender,
+    purchase => purchase.Customer,
+    purchase => purchase.Sku,
+    services => services.GetRequiredService<ShopDb>().Purchases.AsNoTracking()
 );
 
 builder.Services.AddSqlite<ShopDb>("Data Source=shop.db");
@@ -95,8 +92,7 @@ if (app.Environment.IsDevelopment())
         )
         .AllowAnonymous();
 
-app.MapPost("/train", (IPredictor<Order, bool> lateOrders) => lateOrders.RetrainAsync())
-    .RequireAuthorization(policy => policy.RequireRole(Names.Staff));
+app.MapStaff();
 
 app.MapPut(
     "/orders/{id}",
@@ -112,9 +108,8 @@ app.MapGet(
     (int id, IGrainFactory grains) => grains.GetGrain<IOrderGrain>(id).LocateAsync()
 );
 
-var orleansMl = app.Services.GetRequiredService<OrleansMlContext>();
-var purchases = orleansMl.Topic<Purchase>(Names.Purchases);
-var nextItems = orleansMl.Recommender<string, string>(Names.Recommender);
+var purchases = app.Services.GetRequiredService<ITopic<Purchase>>();
+var nextItems = app.Services.GetRequiredService<IRecommender<string, string>>();
 
 // Once the topic has acknowledged a purchase, it counts in the customer's next list on every silo.
 app.MapPost(
@@ -127,7 +122,7 @@ app.MapGet(
 );
 app.MapGet("/items/{sku}/similar", (string sku) => nextItems.FindSimilarAsync(sku));
 
-// The load balancer sends orders only to silos whose Order class has a model.
+// The load balancer sends orders only to silos whose models serve.
 var isReady = false;
 app.MapGet("/ready", () => Results.StatusCode(isReady ? 200 : 503)).AllowAnonymous();
 
@@ -136,13 +131,6 @@ await using (var scope = app.Services.CreateAsyncScope())
 
 await app.StartAsync();
 await app.Services.GetRequiredService<IPredictor<Order, bool>>().WaitUntilReadyAsync();
-await using (var scope = app.Services.CreateAsyncScope())
-    await orleansMl.TrainRecommenderAsync(
-        scope.ServiceProvider.GetRequiredService<ShopDb>().Purchases.AsNoTracking(),
-        purchase => purchase.Customer,
-        purchase => purchase.Sku,
-        Names.Recommender,
-        new() { Time = purchase => purchase.BoughtAt, Topic = Names.Purchases }
-    );
+await nextItems.WaitUntilReadyAsync();
 isReady = true;
 await app.WaitForShutdownAsync();

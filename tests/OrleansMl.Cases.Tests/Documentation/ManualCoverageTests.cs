@@ -13,6 +13,7 @@ public sealed class ManualCoverageTests
         ("docs/guides/hosting/aspire.md", "dotnet ", "AspireTemplateTests"),
         ("docs/guides/clients/orleans.md", "dotnet ", "OrleansClientTests"),
         ("docs/guides/hosting/own-silo.md", "dotnet ", "OwnSiloTests"),
+        ("docs/tutorials/shop.md", "shop ", "ExampleShopTests"),
         ("docs/guides/federated/mobile-backend.md", "dotnet ", "MobileBackendTests"),
         ("docs/operations/backup-and-restore.md", "with-database", "DocumentedBackupTests"),
         ("docs/guides/clients/orleans.md", "oml up", nameof(DocumentedSiloTests)),
