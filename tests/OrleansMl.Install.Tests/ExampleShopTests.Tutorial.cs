@@ -38,7 +38,9 @@ public sealed partial class ExampleShopTests
     public async Task The_whole_loop_with_a_rule_takes_twelve_lines()
     {
         Packages.RequireMachines();
-        var program = FindBlocks(await ReadPageAsync("docs/reference/applications.md"), "csharp")[0];
+        var program = FindBlocks(await ReadPageAsync("docs/reference/applications.md"), "csharp")[
+            0
+        ];
         Assert.InRange(program.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length, 1, 12);
         await RunInCopyAsync("rm Shop/*.cs");
         await File.WriteAllTextAsync(Path.Combine(AppFolder, "Program.cs"), program, Cancel);
@@ -71,7 +73,11 @@ public sealed partial class ExampleShopTests
     private static async Task EditAsync(string file, string text, string replacement) =>
         await File.WriteAllTextAsync(
             file,
-            (await File.ReadAllTextAsync(file, Cancel)).Replace(text, replacement, StringComparison.Ordinal),
+            (await File.ReadAllTextAsync(file, Cancel)).Replace(
+                text,
+                replacement,
+                StringComparison.Ordinal
+            ),
             Cancel
         );
 

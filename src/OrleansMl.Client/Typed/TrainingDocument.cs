@@ -116,6 +116,7 @@ internal static class TrainingDocument
         )
             document["input_features"] = inputs;
         AddTimes(document, model, columns);
+        document["trust_inputs"] = Trusted(options);
         document["cross_validation"] = options.Folds;
 
         if (options.Kind is ModelKind.Trees)
@@ -212,6 +213,7 @@ internal static class TrainingDocument
             ["optimize"] = type == "number" ? new JsonArray("rmse") : null,
             ["threshold"] = threshold,
             ["except"] = Excluded(columns),
+            ["trust_inputs"] = Trusted(options),
         };
         AddTimes(document, model, columns);
         return Write(document, options.Yaml);
@@ -219,6 +221,20 @@ internal static class TrainingDocument
 
     private static JsonArray? Excluded<TRow>(TrainingColumns<TRow> columns) =>
         columns.Excluded.Count == 0 ? null : [.. columns.Excluded.Select(JsonNode (name) => name)];
+
+    // A nested object stands for all its columns.
+    private static JsonArray? Trusted<TRow>(TrainingOptions<TRow> options) =>
+        options.Trust.Count == 0
+            ? null
+            :
+            [
+                .. from trusted in options.Trust.Select(RowType.Select)
+                from member in RowType.FlatMembersOf(typeof(TRow))
+                where
+                    member.Name == trusted.Name
+                    || member.Path.Any(step => step.Name == trusted.Name)
+                select (JsonNode)member.Column,
+            ];
 
     private static void AddTimes<TRow>(
         JsonObject document,

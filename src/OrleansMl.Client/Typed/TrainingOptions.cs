@@ -29,6 +29,9 @@ public sealed record TrainingOptions<TRow>
     /// </summary>
     public IReadOnlyList<Expression<Func<TRow, object?>>> KnownLabels { get; init; } = [];
 
+    /// <summary>Properties that are known at prediction time, and stay inputs although they look as if they were set with the outcome.</summary>
+    public IReadOnlyList<Expression<Func<TRow, object?>>> Trust { get; init; } = [];
+
     /// <summary>Whether a label with a number type names a class instead of a quantity.</summary>
     public bool Classify { get; init; }
 

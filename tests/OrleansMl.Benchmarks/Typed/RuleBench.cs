@@ -28,10 +28,17 @@ internal static class RuleBench
     )
     {
         List<BenchRow> results = [];
-        foreach (var file in Directory.GetFiles(options.Data, "*.csv").Order(StringComparer.Ordinal))
+        foreach (
+            var file in Directory.GetFiles(options.Data, "*.csv").Order(StringComparer.Ordinal)
+        )
         {
             var name = Path.GetFileNameWithoutExtension(file);
-            var table = await PythonPeer.RunAsync(options, "rule_tables.py", [file], cancellationToken);
+            var table = await PythonPeer.RunAsync(
+                options,
+                "rule_tables.py",
+                [file],
+                cancellationToken
+            );
             var rows = table.GetProperty("rows");
             results.AddRange(
                 rows[0].GetProperty("label").ValueKind is JsonValueKind.Number
@@ -63,8 +70,21 @@ internal static class RuleBench
         await app.StartAsync(
             services =>
                 services
-                    .AddModel(FromRule, row => row.Label, _ => [], options with { Rule = row => row.Rule })
-                    .AddModel(FromRows, row => row.Label, _ => weeks[..Quarter].SelectMany(week => week), options),
+                    .AddModel(
+                        FromRule,
+                        row => row.Label,
+                        _ => [],
+                        options with
+                        {
+                            Rule = row => row.Rule,
+                        }
+                    )
+                    .AddModel(
+                        FromRows,
+                        row => row.Label,
+                        _ => weeks[..Quarter].SelectMany(week => week),
+                        options
+                    ),
             cancellationToken
         );
         var fromRule = await ReplayAsync(app, FromRule, weeks, cancellationToken);
@@ -74,18 +94,48 @@ internal static class RuleBench
         var isClass = typeof(TLabel) == typeof(bool);
         return
         [
-            BenchRow.Measured($"{name}: the rule answers", "weeks", fromRule.Count(week => week[0].IsRule)),
-            Compare("year against the rule", isClass ? "error rate" : "RMSE", Mean(year.Select(each => each.Error)), Mean(year.Select(each => each.RuleError)), 1),
-            BenchRow.AtMost($"{name}: worst month above the rule", "standard errors", fromRule.Chunk(Month).Max(FindExcess), MaxStandardErrors),
-            Compare("last quarter against a start with rows", isClass ? "log loss" : "RMSE", LastLoss(fromRule), LastLoss(fromRows), MaxRatio),
+            BenchRow.Measured(
+                $"{name}: the rule answers",
+                "weeks",
+                fromRule.Count(week => week[0].IsRule)
+            ),
+            Compare(
+                "year against the rule",
+                isClass ? "error rate" : "RMSE",
+                Mean(year.Select(each => each.Error)),
+                Mean(year.Select(each => each.RuleError)),
+                1
+            ),
+            BenchRow.AtMost(
+                $"{name}: worst month above the rule",
+                "standard errors",
+                fromRule.Chunk(Month).Max(FindExcess),
+                MaxStandardErrors
+            ),
+            Compare(
+                "last quarter against a start with rows",
+                isClass ? "log loss" : "RMSE",
+                LastLoss(fromRule),
+                LastLoss(fromRows),
+                MaxRatio
+            ),
         ];
 
-        double Mean(IEnumerable<double> losses) => isClass ? losses.Average() : Math.Sqrt(losses.Average());
+        double Mean(IEnumerable<double> losses) =>
+            isClass ? losses.Average() : Math.Sqrt(losses.Average());
 
-        double LastLoss(List<Score[]> served) => Mean(served[^Quarter..].SelectMany(week => week).Select(each => each.Loss));
+        double LastLoss(List<Score[]> served) =>
+            Mean(served[^Quarter..].SelectMany(week => week).Select(each => each.Loss));
 
         BenchRow Compare(string what, string unit, double ours, double other, double limit) =>
-            BenchRow.Against($"{name}: {what}", unit, [ours], [other], largerIsBetter: false, limit: limit);
+            BenchRow.Against(
+                $"{name}: {what}",
+                unit,
+                [ours],
+                [other],
+                largerIsBetter: false,
+                limit: limit
+            );
     }
 
     private static async Task<List<Score[]>> ReplayAsync<TLabel>(
@@ -103,11 +153,18 @@ internal static class RuleBench
         foreach (var (number, week) in weeks.Index())
         {
             var weekend = Task.Delay(WeekLength, TimeProvider.System, cancellationToken);
-            var predictions = await predictor.PredictManyAsync([.. week.Select(row => row with { Label = default })], cancellationToken);
+            var predictions = await predictor.PredictManyAsync(
+                [.. week.Select(row => row with { Label = default })],
+                cancellationToken
+            );
             served.Add([.. week.Zip(predictions, ScoreRow)]);
 
             foreach (var due in (number == 0 ? [] : weeks[number - 1]).Chunk(ParallelReports))
-                await Task.WhenAll(due.Select(row => predictor.ReportOutcomeByKeyAsync(row.Id, row.Label, cancellationToken)));
+                await Task.WhenAll(
+                    due.Select(row =>
+                        predictor.ReportOutcomeByKeyAsync(row.Id, row.Label, cancellationToken)
+                    )
+                );
             await weekend;
 
             var status = await app.AwaitCycleAsync(model, cancellationToken);
@@ -137,7 +194,10 @@ internal static class RuleBench
     /// <summary>Returns by how many standard errors the served answers were worse than the rule's, in a paired test.</summary>
     private static double FindExcess(Score[][] weeks)
     {
-        double[] gaps = [.. weeks.SelectMany(week => week).Select(each => each.Error - each.RuleError)];
+        double[] gaps =
+        [
+            .. weeks.SelectMany(week => week).Select(each => each.Error - each.RuleError),
+        ];
         var mean = gaps.Average();
         var variance = gaps.Average(gap => Math.Pow(gap - mean, 2));
         return variance == 0 ? 0 : mean / Math.Sqrt(variance / gaps.Length);

@@ -181,8 +181,7 @@ internal static class ShopBench
     private static async Task<List<RetrainingStatus>> AwaitCyclesAsync(
         TypedApp app,
         CancellationToken cancellationToken
-    )
-        =>
+    ) =>
         [
             await app.AwaitCycleAsync(Returns, cancellationToken),
             await app.AwaitCycleAsync(NextOrders, cancellationToken),

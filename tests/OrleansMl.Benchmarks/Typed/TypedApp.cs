@@ -220,7 +220,10 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
         where T : notnull => _host!.Services.GetRequiredKeyedService<T>(model);
 
     /// <summary>Returns the state of a model's continuous training once no cycle runs.</summary>
-    public async Task<RetrainingStatus> AwaitCycleAsync(string model, CancellationToken cancellationToken)
+    public async Task<RetrainingStatus> AwaitCycleAsync(
+        string model,
+        CancellationToken cancellationToken
+    )
     {
         var grain = Get<IGrainFactory>().GetGrain<IModelRetrainingGrain>(model);
         RetrainingStatus status;
