@@ -15,6 +15,9 @@ public sealed record CalibrationState
     // A stored prediction is explained with its own calibration, so about as many stay as versions do.
     private const int KeptCalibrations = 128;
 
+    // A calibration has an offset per class, so a model with many classes keeps fewer.
+    private const int KeptOffsets = 1_000;
+
     // The fraction of a missed coverage that a batch of this many rows adds to the level (adaptive conformal inference).
     private const double LevelGain = 0.5;
     private const double RowsForFullGain = 500;
@@ -174,9 +177,13 @@ public sealed record CalibrationState
                     double.Lerp(before.Offsets?.GetValueOrDefault(each.Key) ?? 0, each.Value, share)
             ),
         };
+        var earlier = Math.Min(
+            KeptCalibrations - 1,
+            KeptOffsets / Math.Max(1, calibration.Offsets.Count)
+        );
         return new CalibrationState
         {
-            Recent = [calibration],
+            Recent = [.. Recent.TakeLast(earlier), calibration],
             Rows = Math.Min(Rows + count, RecentRows),
         };
     }

@@ -39,7 +39,7 @@ internal sealed class SqlPredictionLookup(Database database) : IPredictionLookup
             {
                 var hash = PredictionTerms.HashKey(key);
                 var rows = await session.FindByKeysAsync([(hash, key)], KeyCases.RecentBlocks);
-                return rows[hash].LastOrDefault()?.Identity;
+                return rows[hash].LastOrDefault(row => row.Prediction.IsServed)?.Identity;
             },
             cancellationToken
         );
