@@ -15,6 +15,9 @@ public sealed record TrainedSchema
     /// <summary>The inputs, followed by the label.</summary>
     public IReadOnlyList<string> Columns { get; init; } = [];
 
+    /// <summary>The key when the training's rows were copied, or null.</summary>
+    public string? Key { get; init; }
+
     /// <summary>The columns of earlier trainings, oldest first.</summary>
     public IReadOnlyList<PastColumns> Past { get; init; } = [];
 

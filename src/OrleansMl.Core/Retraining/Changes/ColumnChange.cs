@@ -55,6 +55,7 @@ public sealed record ColumnChange(
         );
         return Cycle.State.Schema.Follow(Cycle.Champion, Cycle.Snapshot.LatestVersion) with
         {
+            Key = Cycle.Policy.Key,
             CompleteRows = outcomes > 0 && lacksInputs ? copy.Rows - outcomes : null,
         };
     }

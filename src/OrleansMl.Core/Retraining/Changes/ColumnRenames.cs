@@ -23,6 +23,7 @@ public sealed partial class ColumnRenames
 
     private readonly List<DatasetColumn> _gone;
     private readonly List<DatasetColumn> _come;
+    private readonly Dictionary<string, string> _renamedKey = [];
     private readonly string? _earlierLabel;
     private readonly string _label;
     private readonly int _identifying;
@@ -52,19 +53,32 @@ public sealed partial class ColumnRenames
         _gone = before.FindAll(column => !common.Contains(column.Name));
         _come = after.FindAll(column => !common.Contains(column.Name));
 
-        List<string> identifying =
-            key is not null && common.Contains(key) ? [key] : [.. common.Except(features)];
-        _identifying = identifying.Count;
-        EarlierColumns =
-        [
-            .. identifying.Select(name => before.Find(c => c.Name == name)!),
-            .. _gone,
-        ];
-        TableColumns = [.. identifying.Select(name => after.Find(c => c.Name == name)!), .. _come];
+        // A key that takes the place of another is that key, as it is for the stored predictions.
+        if (
+            _gone.Exists(column => column.Name == previous.Key)
+            && _come.Exists(column => column.Name == key)
+        )
+        {
+            _renamedKey[previous.Key!] = key!;
+            _gone.RemoveAll(column => column.Name == previous.Key);
+            _come.RemoveAll(column => column.Name == key);
+        }
+
+        var earlierKey = _renamedKey.Count > 0 ? previous.Key : common.Find(name => name == key);
+        List<string> shared = [.. common.Except(features)];
+        _identifying = earlierKey is null ? shared.Count : 1;
+        EarlierColumns = [.. Select(before, earlierKey), .. _gone];
+        TableColumns = [.. Select(after, key), .. _come];
+
+        IEnumerable<DatasetColumn> Select(List<DatasetColumn> columns, string? own) =>
+            (earlierKey is null ? shared : [own!]).Select(name =>
+                columns.Find(column => column.Name == name)!
+            );
     }
 
     /// <summary>Whether there are columns to compare, and others that identify a case.</summary>
-    public bool IsPossible => _identifying > 0 && _gone.Count > 0 && _come.Count > 0;
+    public bool IsPossible =>
+        _renamedKey.Count > 0 || (_identifying > 0 && _gone.Count > 0 && _come.Count > 0);
 
     public IReadOnlyList<DatasetColumn> EarlierColumns { get; }
 
@@ -90,7 +104,7 @@ public sealed partial class ColumnRenames
             select (before[row.Key]!, row.Value!),
         ];
 
-        Dictionary<string, string> renamed = [];
+        Dictionary<string, string> renamed = new(_renamedKey);
         foreach (var (i, gone) in _gone.Index())
         {
             foreach (var (j, come) in _come.Index())
