@@ -103,6 +103,13 @@ public static class CycleConfigs
             : Write(root, champion, rows, further);
     }
 
+    /// <summary>Returns a configuration with another start version, or with none.</summary>
+    public static string WithStart(string config, ModelVersionId? start)
+    {
+        var root = Keep(Read(config), key => key != "start_from");
+        return Write(root, start is null ? [] : [("start_from", Text($"{start}"))]);
+    }
+
     /// <summary>Returns the configuration of a constant with the champion's inputs and outputs: one tree whose rows are too few to be split.</summary>
     public static string OfConstant(RetrainedTask champion, DatasetManifest rows) =>
         Write(

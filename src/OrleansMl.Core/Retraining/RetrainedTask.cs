@@ -48,6 +48,9 @@ public sealed class RetrainedTask
     /// <inheritdoc cref="ModelLineage.IsRule"/>
     public bool IsRule => Version.Lineage.IsRule;
 
+    /// <summary>Whether the version came in a bundle, and was trained on rows that this cluster does not have.</summary>
+    public bool IsImported => Version.Lineage is { Bundle: not null, IsRule: false };
+
     /// <summary>What the wrong decisions of a binary model cost; null if that is not set.</summary>
     public (double FalsePositive, double FalseNegative)? Costs =>
         IsBinary
@@ -88,7 +91,10 @@ public sealed class RetrainedTask
     /// <exception cref="InvalidInputException">Outcomes cannot update the version. The message says why.</exception>
     public static RetrainedTask Of(ModelVersionSnapshot version)
     {
-        var task = Read(version) ?? throw Reject("it was not trained on a dataset of this cluster");
+        var task = Read(version)
+            ?? throw Reject(
+                "it was not trained on a dataset, here or in the cluster of its bundle"
+            );
         return FindObstacle(task) is { } obstacle ? throw Reject(obstacle) : task;
 
         InvalidInputException Reject(string reason) =>
@@ -108,8 +114,8 @@ public sealed class RetrainedTask
 
     private static RetrainedTask? Read(ModelVersionSnapshot version) =>
         version.Lineage
-            is { Config: { } yaml, Bundle: null }
-                and ({ Dataset: not null } or { IsRule: true })
+            is { Config: { } yaml }
+                and ({ Dataset: not null } or { IsRule: true } or { Bundle: not null })
         && TrainingConfigParser.TryParse(yaml, out var config, out _)
             ? new(version, config, new LiveTask(version))
             : null;

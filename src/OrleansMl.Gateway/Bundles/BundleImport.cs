@@ -298,6 +298,7 @@ internal sealed class BundleImport(
             Source =
                 $"a bundle of {origin.Version}{(origin.Dataset is { } dataset ? $", trained on {dataset}" : "")}{(origin.Run is { } run ? $" by run {run}" : "")}",
             Config = lineage.Config is { } config ? upgrade.UpgradeTraining(config) : null,
+            IsRule = lineage.IsRule,
             DefaultsRevision = lineage.DefaultsRevision,
             KeepsNumericIds = lineage.KeepsNumericIds,
             Original = lineage.Original,

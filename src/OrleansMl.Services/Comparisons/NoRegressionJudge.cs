@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Comparisons;
@@ -77,6 +78,12 @@ internal sealed class NoRegressionJudge(
     {
         if (check.FindObjection() is { } objection)
             return new(IsPassed: false, objection, check.Comparison);
+        if (
+            ImportedChampions.IsChallenged(served, candidate)
+            && ImportedChampions.FindObjection(served.Id, check.Comparison?.Slices[0])
+                is { } unproven
+        )
+            return new(IsPassed: false, unproven, check.Comparison);
 
         var number = candidate.Id.Version;
         if (check.DiscardsLearning)

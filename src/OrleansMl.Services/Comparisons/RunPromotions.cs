@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Training.Configuration;
@@ -242,6 +243,18 @@ internal sealed class RunPromotions(
                 Reason = "continuous training promotes it only if it clearly beats the rule",
             };
         }
+
+        // Its rows become the first table of continuous training, even if the imported version stays.
+        if (
+            served is not null
+            && ImportedChampions.IsChallenged(served, version)
+            && loops is not null
+        )
+            await loops.ChangeStateAsync(
+                model.Name,
+                state => state with { Rule = state.Rule with { Given = version.Id.Version } },
+                cancellationToken
+            );
 
         // Keyed by the revision, because online learning may replace the served version faster than a comparison ends.
         var key = $"{classes.Revision}";

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Races;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
@@ -55,6 +56,9 @@ internal sealed class CycleTrainings(
         CancellationToken stop
     )
     {
+        if (await WriteFineTuningAsync(cycle, rows, stop) is { } tuning)
+            return tuning;
+
         var refit = CycleConfigs.OfTraining(
             cycle.Champion,
             rows,
@@ -77,6 +81,45 @@ internal sealed class CycleTrainings(
                 refits: false,
                 cycle.Policy.CandidateInputs
             );
+        }
+    }
+
+    /// <summary>
+    /// Returns the configuration that fine-tunes an imported first version, which keeps what its own rows taught it. Null if there is none, if
+    /// it cannot be fine-tuned, and for every second attempt, because those rows may also mislead.
+    /// </summary>
+    private async Task<string?> WriteFineTuningAsync(
+        Cycle cycle,
+        DatasetManifest rows,
+        CancellationToken stop
+    )
+    {
+        if (
+            cycle.State.Progress.Attempts % 2 != 0
+            || new Race(cycle).State.First is not { } number
+            || await grains.GetGrain<IModelGrain>(cycle.Model).GetVersionAsync(number, stop)
+                is not { Lineage: { Bundle: not null, IsRule: false } } imported
+        )
+            return null;
+
+        var tuning = CycleConfigs.WithStart(
+            CycleConfigs.OfTraining(
+                cycle.Champion,
+                rows,
+                cycle.State.Config,
+                refits: false,
+                cycle.Policy.CandidateInputs
+            ),
+            imported.Id
+        );
+        try
+        {
+            await submission.RequirePlannableAsync(tuning, _ => { }, stop);
+            return tuning;
+        }
+        catch (InvalidInputException)
+        {
+            return null;
         }
     }
 

@@ -66,9 +66,13 @@ internal sealed class RaceScoring(
     {
         if (
             training is not { } number
-            || await FindAsync(new(cycle.Model, number)) is not { Lineage.Dataset: { } rows } first
+            || await FindAsync(new(cycle.Model, number)) is not { } first
             || !HasLabel(cycle, first)
-            || await datasets.FindAsync(rows.Name, rows.Version, cancellationToken) is null
+            || (
+                first.Lineage.Dataset is { } rows
+                    ? await datasets.FindAsync(rows.Name, rows.Version, cancellationToken) is null
+                    : first.Lineage is not { Bundle: not null, IsRule: false }
+            )
         )
             return null;
 

@@ -112,7 +112,7 @@ internal sealed class RetrainingSwitch(
         var state = await store.ChangeStateAsync(
             model,
             state =>
-                state with
+                FailedUpdates.Clear(state) with
                 {
                     HeldAlert = null,
                     StalledAlert = null,

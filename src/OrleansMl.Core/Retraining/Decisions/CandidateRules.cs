@@ -7,8 +7,8 @@ using static System.FormattableString;
 namespace OrleansMl.Core.Retraining.Decisions;
 
 /// <summary>
-/// Decides what a cycle hands to its flow's promotion. That only rejects a version which is clearly worse than the champion, so three cases
-/// need a comparison first: the champion has lost the race, it is a fallback, or the update has hardly any rows to be judged on.
+/// Decides what a cycle hands to its flow's promotion. That only rejects a version which is clearly worse than the champion, so some cases
+/// need a comparison first: the champion has lost the race, it is a fallback or imported, or the update has hardly any rows to be judged on.
 /// </summary>
 /// <param name="candidate">The version that the cycle has trained.</param>
 public sealed class CandidateRules(UpdateRules update, ModelVersionId candidate)
@@ -43,7 +43,7 @@ public sealed class CandidateRules(UpdateRules update, ModelVersionId candidate)
         };
         if (update.Defeats.Any(defeat => defeat.Winner is ReplacementKind.FirstVersion))
             return heldOut with { Against = Invariant($"{_cycle.Model}@{_race.State.First}") };
-        if (update.Defeats is [_, ..] || IsChallenge)
+        if (update.Defeats is [_, ..] || IsChallenge || _cycle.Champion.IsImported)
             return heldOut;
 
         // A few new rows cannot judge it, but the earlier ones, which both versions have learned, show whether it has ruined the model.
@@ -67,6 +67,11 @@ public sealed class CandidateRules(UpdateRules update, ModelVersionId candidate)
                         ? ReplacementKind.Training
                         : best.Winner
                 );
+
+        if (_cycle.Champion.IsImported)
+            return ImportedChampions.FindObjection(champion, all) is { } objection
+                ? new($"{candidate} is not promoted, because {objection}.")
+                : new();
 
         if (IsChallenge)
             return all.Rows >= MinJudgedRows && LossComparison.Of(all).IsBetter(Confidence)

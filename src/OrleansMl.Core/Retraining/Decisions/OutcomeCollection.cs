@@ -154,6 +154,7 @@ public sealed class OutcomeCollection
         if (
             young.Count == 0
             || _champion.IsRule
+            || _champion.IsImported
             || _state.Delays is not { } delays
             || _state is { HeldAlert: not null, Screen.SuspectRows: > 0 }
         )

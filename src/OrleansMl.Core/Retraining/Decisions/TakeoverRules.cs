@@ -41,7 +41,7 @@ public sealed class TakeoverRules(Cycle cycle, DatasetManifest? rows)
     {
         if (rows is null || rows.Rows < MinRows)
             return Invariant($"The rule serves, because a first model needs {MinRows} rows.");
-        if (!HasVaryingLabels(rows))
+        if (!HasVaryingLabels(cycle.Champion, rows))
             return "The rule serves, because nearly all outcomes are the same so far.";
 
         // The number of outcomes that starts a cycle may be far too small for a training from scratch.
@@ -116,13 +116,13 @@ public sealed class TakeoverRules(Cycle cycle, DatasetManifest? rows)
         state.Race.Replacement is { Kind: ReplacementKind.Takeover } takeover
         && takeover.Version == challenger.Version;
 
-    private bool HasVaryingLabels(DatasetManifest dataset)
+    internal static bool HasVaryingLabels(RetrainedTask task, DatasetManifest dataset)
     {
         var labels = dataset
             .Statistics.SelectMany(split => split.Columns)
-            .Where(column => column.Column == cycle.Champion.Label)
+            .Where(column => column.Column == task.Label)
             .ToList();
-        return cycle.Champion.IsClassifier
+        return task.IsClassifier
             ? labels
                 .SelectMany(split => split.Values)
                 .GroupBy(each => each.Value)

@@ -90,7 +90,9 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
 
     // Only mature rows can show that a version is better than a fallback.
     private long OpenRows =>
-        cycle is { Champion.LearnsOpenRows: true, ServesFallback: false } ? open?.Rows ?? 0 : 0;
+        cycle is { Champion: { LearnsOpenRows: true, IsImported: false }, ServesFallback: false }
+            ? open?.Rows ?? 0
+            : 0;
 
     /// <summary>Returns the state with the progress of the current champion, and with the alerts that are due.</summary>
     public static RetrainingState Review(Cycle cycle, DateTimeOffset now) =>
@@ -136,6 +138,12 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
         // A replacement is then proposed.
         if (Defeats is [] && cycle.Suspension is { } suspension)
             return $"New rows wait, because {suspension}.";
+
+        if (
+            cycle.Champion.IsImported
+            && ImportedChampions.FindObstacle(cycle.Champion, rows) is { } tooFew
+        )
+            return tooFew;
 
         var tried = Math.Max(Considered, cycle.State.Progress.Dataset);
         var needsRepair =
@@ -193,7 +201,8 @@ public sealed class UpdateRules(Cycle cycle, DatasetManifest rows, DatasetManife
     /// training on all rows is the cycle's result.
     /// </summary>
     public int? FindBasisRows() =>
-        rows.Parent is { } parent
+        cycle.Champion.IsImported ? null
+        : rows.Parent is { } parent
         && parent >= cycle.State.LearnedFromScratchThrough
         && rows.Shards[^1].SinceVersion == rows.Id.Version
         && !(IsOutgrown && GrowthFactor * CountAdded(parent) > rows.Rows)

@@ -8,7 +8,7 @@ public sealed record RuleState
     /// <summary>The versions that stand for the rule. Their predictions need not be near the outcomes, so no check may rely on them.</summary>
     public IReadOnlyList<int> Versions { get; init; } = [];
 
-    /// <summary>The user's latest training while the rule served. Its rows become the first table, and it is the first challenger.</summary>
+    /// <summary>The user's latest training while the rule or an imported version served. Its rows become the first table, and it is the first challenger.</summary>
     public int? Given { get; init; }
 
     /// <summary>The last version that was compared with the serving rule; null if there is none.</summary>
@@ -21,7 +21,9 @@ public sealed record RuleState
     public RuleState Add(int version) =>
         Versions.Contains(version) ? this : new() { Versions = [.. Versions, version] };
 
-    /// <summary>Returns <see cref="Given"/> if it was trained since a rule version was registered; otherwise null.</summary>
+    /// <summary>Returns <see cref="Given"/> if it was trained since the rule or the imported champion was registered; otherwise null.</summary>
     public int? FindGiven(RetrainedTask champion) =>
-        champion.IsRule && Given > champion.Version.Id.Version ? Given : null;
+        (champion.IsRule || champion.IsImported) && Given > champion.Version.Id.Version
+            ? Given
+            : null;
 }

@@ -16,7 +16,7 @@ internal sealed class DeclaredRows(
     ColumnChanges changes
 )
 {
-    /// <summary>Returns the training whose rows begin the dataset: the champion, or the user's training that challenges a rule.</summary>
+    /// <summary>Returns the training whose rows begin the dataset: the champion, or the user's training that challenges a rule or an imported version.</summary>
     public async Task<RetrainedTask> FindTrainingAsync(
         RetrainedTask champion,
         RetrainingState state,
@@ -75,7 +75,13 @@ internal sealed class DeclaredRows(
                     {
                         Source = null,
                         SourceCopy = rows is null ? 0 : state.SourceCopy,
-                        Config = champion.Version.Lineage.Config!,
+                        // The version that a bundle's training started from stayed in its cluster.
+                        Config = champion.IsImported
+                            ? CycleConfigs.WithStart(champion.Version.Lineage.Config!, start: null)
+                            : champion.Version.Lineage.Config!,
+                        Rule = champion.IsRule
+                            ? state.Rule.Add(champion.Version.Id.Version)
+                            : state.Rule,
                         Schema = state.Schema.Follow(champion, cycle.Snapshot.LatestVersion),
                         Progress = new(),
                         Screen = new(),
