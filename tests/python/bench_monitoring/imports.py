@@ -79,5 +79,7 @@ def measure(silo: Silo, subjects: list[Subject], options) -> list[dict]:
                 and set(alert.get("inputs") or []) & set(fault.inputs)
             ]
             name = f"{fault.name} {fault.inputs}"
-            rows.append(row | {"fault": name, "window": start, "injected": 1, "diagnosed": bool(found), "alerts": found})
+            rows.append(
+                row | {"fault": name, "window": start, "injected": 1, "diagnosed": bool(found), "alerts": found}
+            )
     return rows

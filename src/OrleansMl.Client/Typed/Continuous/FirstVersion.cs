@@ -79,6 +79,14 @@ internal sealed partial class FirstVersion<TRow, TLabel>(
         }
         catch (OrleansMlException error)
             when (error.Code is OrleansMlErrorCodes.InvalidInput or OrleansMlErrorCodes.TaskFailed
+                && counts is { IsComplete: true } and ({ Labels: < MinLabels } or { Vary: false })
+                && FitsImport(served)
+            )
+        {
+            return served!.Id.Version;
+        }
+        catch (OrleansMlException error)
+            when (error.Code is OrleansMlErrorCodes.InvalidInput or OrleansMlErrorCodes.TaskFailed
                 && counts.IsComplete
                 && (
                     definition.Rule is null
@@ -99,6 +107,14 @@ internal sealed partial class FirstVersion<TRow, TLabel>(
             return await RegisterAsync(cancellationToken);
         }
     }
+
+    /// <summary>Checks whether a version came in a bundle of this class and label, so that the model needs no rows.</summary>
+    private bool FitsImport(ModelVersionSnapshot? version) =>
+        version is { Lineage: { Bundle: not null, IsRule: false } }
+        && version.RowClass == definition.RowClass
+        && version.Signature.Outputs.Any(output =>
+            (output.Column ?? output.Name) == definition.Label.Column
+        );
 
     private async Task WarnIfConstantAsync(
         int number,
