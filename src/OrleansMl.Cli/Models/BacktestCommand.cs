@@ -28,8 +28,12 @@ internal static class BacktestCommand
             "How long after its prediction each label is known, such as 3d, instead of --known-at. Default: at once."
         ),
         (
+            "--rule COLUMN",
+            "The column with the predictions of today's rule. The rule serves until a model clearly beats it, and is scored in every period."
+        ),
+        (
             "--start TIME",
-            "The time of the first training, such as 2026-03-01. Default: after a third of the rows."
+            "The time of the first training, such as 2026-03-01; with --rule, it may precede all rows. Default: after a third of the rows."
         ),
         (
             "--period DURATION",

@@ -70,6 +70,8 @@ internal static class BacktestConfigs
         root = Put(Put(root, "dataset", Text($"{table.Id}")), "time", Text(time));
         if (config.Outcomes?.KnownAt is { } replaced && replaced != known)
             root = RemoveKnownAt(root, config, table, replaced);
+        if (document.Rule is { } rule)
+            root = RemoveRule(root, config, table, rule);
         var derived = Parse(known is null ? root : Put(root, "outcomes.known_at", Text(known)));
 
         // Errors must name the lines that the user wrote.
@@ -122,6 +124,37 @@ internal static class BacktestConfigs
         root = Put(root, "outcomes", Without((MappingNode)root.Find("outcomes")!, ["known_at"]));
         return config.InputsExcept is { } except && table.Schema.Any(each => each.Name == column)
             ? Put(root, $"{Inputs}.except", Texts(except.Union([column])))
+            : root;
+    }
+
+    // The rule is the model's rival, and so no input unless the configuration lists it.
+    private static MappingNode RemoveRule(
+        MappingNode root,
+        TrainingConfig config,
+        DatasetManifest table,
+        string column
+    )
+    {
+        List<string> names = [.. table.Schema.Select(each => each.Name)];
+        if (!names.Contains(column))
+            throw new InvalidInputException(
+                $"rule: {table.Id} has no column '{column}'{NearestName.Hint(column, names)}"
+            );
+        if (column == config.Outputs[0].Column)
+            throw new InvalidInputException(
+                $"rule: expected another column than the label '{column}'."
+            );
+
+        return Parse(root).InputsExcept is { } except
+            ? Put(
+                root,
+                Inputs,
+                Put(
+                    root.Find(Inputs) as MappingNode ?? Mapping(),
+                    "except",
+                    Texts(except.Union([column]))
+                )
+            )
             : root;
     }
 

@@ -63,7 +63,17 @@ public sealed record BacktestDocument : IUsesResources
     [Form(typeof(DurationRule))]
     public TimeSpan? Delay { get; init; }
 
-    [Key("The time of the first training.", Unset = "after a third of the rows")]
+    [Key(
+        "The column with the predictions of the rule that the application uses today. The rule serves until a model clearly beats it, and is scored in every period.",
+        Unset = "there is no rule"
+    )]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? Rule { get; init; }
+
+    [Key(
+        "The time of the first training. With a rule, it may precede all rows.",
+        Unset = "after a third of the rows"
+    )]
     [Form(typeof(TimestampRule))]
     public DateTimeOffset? Start { get; init; }
 

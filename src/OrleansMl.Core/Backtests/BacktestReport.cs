@@ -14,10 +14,18 @@ public static class BacktestReport
     private static readonly (string Name, Func<BacktestScores, double?> Of)[] Ways =
     [
         ("served", scores => scores.Served),
+        ("rule", scores => scores.Rule),
         ("constant", scores => scores.Constant),
         ("never updated", scores => scores.NeverUpdated),
         ("retrained", scores => scores.Retrained),
     ];
+
+    private static readonly BacktestScores Unscored = new()
+    {
+        Served = 0,
+        Constant = 0,
+        NeverUpdated = 0,
+    };
 
     /// <summary>Returns a self-contained HTML page.</summary>
     public static string RenderPage(BacktestResult result) =>
@@ -41,7 +49,7 @@ public static class BacktestReport
     public static string Summarize(BacktestResult result)
     {
         var total = result.Total;
-        return $"Trained on {Plurals.Count(result.TrainingRows, "row")} of {result.Dataset}, then replayed {Plurals.Count(total.Rows, "row")} from {Format(total.Start, result)} to {Format(total.End, result)} UTC: {Plurals.Count(result.Cycles, "cycle")}, {Plurals.Count(total.Promotions, "promotion")}, {Plurals.Count(total.Rollbacks, "rollback")}, {Plurals.Count(total.HeldRows, "held row")}.";
+        return $"Trained on {Plurals.Count(result.TrainingRows, "row")} of {result.Dataset}, then replayed {Plurals.Count(total.Rows, "row")} from {Format(total.Start, result)} to {Format(total.End, result)} UTC: {Plurals.Count(result.Cycles, "cycle")}, {Plurals.Count(total.Promotions, "promotion")}, {Plurals.Count(total.Rollbacks, "rollback")}, {Plurals.Count(total.HeldRows, "held row")}.{(total.RuleRows > 0 ? $" The rule served {Plurals.Count(total.RuleRows, "row")}." : "")}";
     }
 
     /// <summary>Returns the loss per period, the cost per period if there is one, and the decisions if there are any.</summary>
@@ -190,7 +198,7 @@ public static class BacktestReport
 
     private static (string Name, Func<BacktestScores, double?> Of)[] WaysOf(
         BacktestResult result
-    ) => result.Total.Loss?.Retrained is null ? Ways[..^1] : Ways;
+    ) => Array.FindAll(Ways, way => way.Of(result.Total.Loss ?? Unscored) is not null);
 
     private static double ValueOf(BacktestScores? scores, Func<BacktestScores, double?> way) =>
         (scores is null ? null : way(scores)) ?? double.NaN;

@@ -28,26 +28,46 @@ public static class BacktestVerdict
             (_, 0) => "The model beats a constant, and updating it makes no clear difference.",
             _ => "Continuous training pays.",
         };
+        if (loss.Rule is not null)
+            conclusion =
+                result.Total.RuleRows == result.Total.Rows
+                    ? "No model clearly beats the rule, so the rule serves throughout."
+                    : Compare(
+                        result,
+                        scores => scores.Rule!.Value,
+                        byCost: result.Total.Cost is not null
+                    ) switch
+                    {
+                        > 0 => "The rule alone would have been better.",
+                        0 => "The model is not clearly better than the rule.",
+                        _ => $"The model beats the rule. {conclusion}",
+                    };
+
         var cost = result.Total.Cost is { } costs
             ? $" {Describe(ScoreText.CostPerRow, costs)}"
             : "";
         return $"{conclusion} {Describe(BacktestReport.NameOf(result.Metric), loss)}{cost}";
     }
 
-    /// <summary>Returns -1 if the served loss is clearly lower than another, 1 if it is clearly higher, and otherwise 0.</summary>
-    private static int Compare(BacktestResult result, Func<BacktestScores, double> other)
+    /// <summary>Returns -1 if the served loss or cost is clearly lower than another, 1 if it is clearly higher, and otherwise 0.</summary>
+    private static int Compare(
+        BacktestResult result,
+        Func<BacktestScores, double> other,
+        bool byCost = false
+    )
     {
         // Only squared errors add up over rows.
         var power = result.Metric == "rmse" ? 2 : 1;
         var periods = result
             .Periods.Where(period => period.Loss is not null)
             .Select(period =>
-                (
+            {
+                var scores = (byCost ? period.Cost : period.Loss)!;
+                return (
                     Rows: (double)period.Scored,
-                    Excess: Math.Pow(period.Loss!.Served, power)
-                        - Math.Pow(other(period.Loss), power)
-                )
-            )
+                    Excess: Math.Pow(scores.Served, power) - Math.Pow(other(scores), power)
+                );
+            })
             .ToList();
         if (periods.Count < 2)
             return 0;
@@ -69,7 +89,8 @@ public static class BacktestVerdict
         var others = scores.Retrained is { } retrained
             ? $"{constant}, {never}, and {Relate(retrained)} retraining from scratch"
             : $"{constant}, and {never}";
-        return $"The served {metric} of {ScoreText.Format(scores.Served)} is {others}.";
+        var rule = scores.Rule is { } own ? $"{Relate(own)} the rule, " : "";
+        return $"The served {metric} of {ScoreText.Format(scores.Served)} is {rule}{others}.";
 
         string Relate(double other) => ScoreText.Relate(scores.Served, other);
     }

@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Jobs;
 
@@ -22,6 +23,9 @@ public sealed class LoopReplay : IDisposable
     private const int RetrainedRows = 500_000;
     private const int MinRetrainings = 4;
 
+    // With fewer known labels, a rule starts without the earlier rows if they cannot be learned, as in an application.
+    private const int MinFirstLabels = 100;
+
     private readonly ReplayTable _table;
     private readonly ReplayClock _clock;
     private readonly ReplayTrainer _trainer;
@@ -34,7 +38,8 @@ public sealed class LoopReplay : IDisposable
     private readonly ReplayReview _review;
     private readonly ReplayUpdate _update;
     private readonly ITrainingObserver _observer;
-    private readonly FirstTable _first;
+    private readonly FirstTable? _first;
+    private readonly ReplayRule? _rule;
     private readonly List<string?> _notes = [];
     private readonly int? _periodsPerRetraining;
     private ReplayVersion? _retrained;
@@ -60,22 +65,34 @@ public sealed class LoopReplay : IDisposable
         _observer = observer;
         _clock = new(table, job.Settings);
         _next = _clock.FirstRow;
-        _first = new(table, _clock, config, shards);
+        _rule = job.Settings.Rule is { } column ? new(table, config, column) : null;
         ReportProgress();
 
-        _trainer = new(job, engine);
+        var policy = _rule is null
+            ? job.Settings.Policy
+            : job.Settings.Policy with
+            {
+                HasRule = true,
+                CandidateInputs =
+                [
+                    .. _rule.Inputs.Where(input => input.Shape is []).Select(input => input.Name),
+                ],
+            };
+        _trainer = new(job, engine, policy);
+        (_first, var given) = TrainFirst(config, shards);
         _model = new(
             shards,
-            _trainer.TrainFirst(_first.Rows, _clock.Start),
-            _first.Rows,
-            job.Settings.Policy
+            _rule is null ? null : _trainer.CreateRule(_rule, number: 1, rows: null, _clock.Start),
+            given,
+            _first?.Rows,
+            policy
         );
         var task = _model.First.Task;
         if (RetrainingPolicyChecks.Problems(_model.Policy, task).FirstOrDefault() is { } problem)
             throw new InvalidInputException(problem);
 
         var (labels, note) = FirstTable.FindScoredLabels(table, config);
-        _notes.AddRange(_first.Note is null ? null : $"At the start: {_first.Note}", note);
+        _notes.AddRange(_first?.Note is null ? null : $"At the start: {_first.Note}", note);
         var retrainings = Math.Max(MinRetrainings, RetrainedRows / table.Times.Length);
         _periodsPerRetraining = job.Settings.SkipsRetraining
             ? null
@@ -92,9 +109,16 @@ public sealed class LoopReplay : IDisposable
         _report = new(table, _clock, _scorer, labels, hasRetrained: !job.Settings.SkipsRetraining);
         _predictions = new(table, _clock, _model);
         var comparer = new ReplayComparer(_model, shards);
-        _collect = new(_model, shards, _predictions, _constant, _report);
+        _collect = new(_model, shards, _predictions, _constant, _rule, _report);
         _review = new(_model, shards, comparer, _report);
-        _update = new(_model, _trainer, comparer, _report);
+        _update = new(
+            _model,
+            _trainer,
+            comparer,
+            new(_model, shards, _trainer, _collect, _report),
+            _rule,
+            _report
+        );
     }
 
     /// <summary>Replays the rows after the start.</summary>
@@ -102,7 +126,15 @@ public sealed class LoopReplay : IDisposable
     /// <exception cref="OperationCanceledException">The observer's token was cancelled.</exception>
     public BacktestResult Run(TextWriter rows)
     {
-        _collect.Begin(_first, _clock.Start);
+        if (_first is null)
+            _collect.Begin(_table.Schema, _clock.Start);
+        else
+            _collect.Begin(_first, _clock.Start);
+
+        // The first training is compared with the rule at once.
+        if (_rule is not null)
+            _update.Run(_clock.Start);
+
         var cycles = 0;
         for (var now = FindNextCycle(_clock.Start); now < _clock.End; now = FindNextCycle(now))
         {
@@ -115,7 +147,7 @@ public sealed class LoopReplay : IDisposable
         PredictUntil(_clock.End);
         _report.Write(rows);
         return _report.Conclude(
-            _first.Labels,
+            _first?.Labels ?? 0,
             cycles,
             _notes.Append(_predictions.DescribeLate()).OfType<string>()
         );
@@ -126,6 +158,31 @@ public sealed class LoopReplay : IDisposable
     {
         _retrained?.Dispose();
         _model.Dispose();
+    }
+
+    private (FirstTable? Rows, ReplayVersion? Version) TrainFirst(
+        TrainingConfig config,
+        ReplayShards shards
+    )
+    {
+        if (_clock.FirstRow == 0)
+            return default;
+
+        try
+        {
+            var first = new FirstTable(_table, _clock, config, shards);
+            return (first, _trainer.TrainFirst(first.Rows, _rule is null ? 1 : 2, _clock.Start));
+        }
+        catch (InvalidInputException error)
+            when (_rule is not null
+                && _table.KnownAt.Count(known => known < _clock.Start) < MinFirstLabels
+            )
+        {
+            _notes.Add(
+                $"The rule starts without the earlier rows, which cannot be learned: {error.Message}"
+            );
+            return default;
+        }
     }
 
     private DateTimeOffset FindNextCycle(DateTimeOffset after)
@@ -141,7 +198,7 @@ public sealed class LoopReplay : IDisposable
     {
         var champion = _model.Champion;
         var calibration = _model.State.Calibration.Find(_model.Policy);
-        var constant = _scorer.Decide(_constant.Predict());
+        var constant = _constant.IsEmpty ? null : _scorer.Costs.Decide(_constant.Predict());
         for (var end = _table.CountBefore(time); _next < end; ReportProgress())
         {
             var batch = BatchRows.Slice(
@@ -152,6 +209,7 @@ public sealed class LoopReplay : IDisposable
             var served = _predictions.Serve(batch);
             var first = champion == _model.First ? served : Predict(_model.First, batch);
             var retrained = _retrained is null ? first : Predict(_retrained, batch);
+            var rule = _rule?.Predict(batch, _table.Schema);
             foreach (var (row, value) in served)
             {
                 if (
@@ -160,12 +218,14 @@ public sealed class LoopReplay : IDisposable
                 )
                     _report.Add(
                         _next + row,
-                        champion.Number,
+                        champion.Task,
                         calibration,
                         value,
-                        constant,
+                        // Without any label, the rule is all that is known.
+                        constant ?? rule![row],
                         ofFirst,
-                        ofRetrained
+                        ofRetrained,
+                        rule?[row]
                     );
             }
             _next += batch.Rows;
@@ -200,6 +260,7 @@ public sealed class LoopReplay : IDisposable
         if (
             !(_clock.PeriodOf(now) - _retrainedIn >= _periodsPerRetraining)
             || rows.Id.Version == learned
+            || _model.First.Task.IsRule
         )
             return;
 

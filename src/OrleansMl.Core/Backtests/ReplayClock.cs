@@ -50,7 +50,11 @@ internal sealed class ReplayClock
         _every = settings.Every;
         Start = settings.Start?.ToUniversalTime()
             ?? times[Math.Max(times.Length / 3, table.CountBefore(times[0] + Tick))];
-        if (Start <= times[0] || Start > times[^1])
+
+        // A rule needs no earlier rows.
+        if (settings.Rule is not null && Start < times[0])
+            Start = times[0];
+        if ((Start <= times[0] && settings.Rule is null) || Start > times[^1])
             throw new InvalidInputException(
                 $"start: expected a time with rows before and after it, but '{settings.Time}' runs from {Format(times[0])} to {Format(times[^1])}; got {Format(Start)}."
             );

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Retraining;
@@ -12,14 +13,14 @@ internal sealed class ReplayCollect(
     ReplayShards shards,
     ReplayPredictions predictions,
     ReplayConstant constant,
+    ReplayRule? rule,
     ReplayReport report
 )
 {
     /// <summary>Turns continuous training on: copies the first training's rows, stores its open cases, calibrates on them, and runs the first cycle's collecting.</summary>
     public void Begin(FirstTable first, DateTimeOffset now)
     {
-        var champion = model.Champion.Task;
-
+        var champion = model.First.Task;
         var schema = OutcomeColumns.Of(first.Rows.Schema, champion, model.Policy);
         List<DatasetBatch> batches =
         [
@@ -27,10 +28,10 @@ internal sealed class ReplayCollect(
                 .Read()
                 .Select(batch => OutcomeBatches.Project(batch, first.Rows.Schema, schema)),
         ];
-        batches.ForEach(batch => constant.Add(batch, schema));
+        batches.ForEach(batch => AddToBaselines(batch, schema));
         var cases = first.FindCases(champion, now, ReplayClock.Add(now, -predictions.Deadline));
         predictions.Open(cases);
-        model.State = new()
+        model.State = model.State with
         {
             CreatedAt = now,
             Source = first.Rows.Id,
@@ -39,8 +40,8 @@ internal sealed class ReplayCollect(
             Schema = new TrainedSchema().Follow(champion, champion.Version.Id.Version),
             Delays = first.Delays,
         };
-        if (model.Policy is not { Interval: null, Calibrate: false })
-            Calibrate(batches, now);
+        if (rule is null)
+            Calibrate(model.First, now);
 
         Run(now);
 
@@ -58,6 +59,22 @@ internal sealed class ReplayCollect(
                 position += batch.Rows;
             }
         }
+    }
+
+    /// <summary>Turns continuous training on for a rule without rows.</summary>
+    public void Begin(IReadOnlyList<DatasetColumn> columns, DateTimeOffset now)
+    {
+        var champion = model.Champion.Task;
+        model.State = model.State with
+        {
+            CreatedAt = now,
+            SourceCopy = model
+                .Outcomes.Replace(OutcomeColumns.Of(columns, champion, model.Policy), [])
+                .Id.Version,
+            Config = champion.Version.Lineage.Config!,
+            Schema = new TrainedSchema().Follow(champion, champion.Version.Id.Version),
+        };
+        Run(now);
     }
 
     public void Run(DateTimeOffset now)
@@ -88,16 +105,20 @@ internal sealed class ReplayCollect(
         WriteYoung(maturity, now);
     }
 
-    private void Calibrate(List<DatasetBatch> batches, DateTimeOffset now)
+    /// <summary>Starts the calibration that the policy asks for from the rows that a version held out.</summary>
+    public void Calibrate(ReplayVersion version, DateTimeOffset now)
     {
-        var version = model.First;
-        var schema = model.Outcomes.Latest.Schema;
+        if (model.Policy is { Interval: null, Calibrate: false })
+            return;
+
+        var rows = model.FindRows(version.Snapshot.Lineage.Dataset!.Value);
+        var schema = rows.Schema;
+        List<DatasetBatch> batches =
+        [
+            .. shards.Read(rows, [.. schema.Select(column => column.Name)]),
+        ];
         var label = OutcomeColumns.IndexOf(schema, version.Task.Label);
-        var heldOut = new HeldOutOutcomes(
-            version.Task,
-            schema[label],
-            version.FindJudged(model.FindRows(version.Snapshot.Lineage.Dataset!.Value))
-        );
+        var heldOut = new HeldOutOutcomes(version.Task, schema[label], version.FindJudged(rows));
         var position = batches.Sum(batch => (long)batch.Rows);
         foreach (var batch in Enumerable.Reverse(batches))
         {
@@ -114,8 +135,14 @@ internal sealed class ReplayCollect(
 
         model.State = model.State with
         {
-            Calibration = model.State.Calibration.Add(model.Policy, heldOut.Rows, now),
+            Calibration = new CalibrationState().Add(model.Policy, heldOut.Rows, now),
         };
+    }
+
+    private void AddToBaselines(DatasetBatch rows, IReadOnlyList<DatasetColumn> schema)
+    {
+        constant.Add(rows, schema);
+        rule?.Add(rows, schema);
     }
 
     /// <summary>Replaces default outcomes by their late reports, and returns how many rows had one.</summary>
@@ -177,7 +204,7 @@ internal sealed class ReplayCollect(
         if (sound.Rows > 0)
         {
             model.Outcomes.Append(screened.Schema, sound);
-            constant.Add(sound, screened.Schema);
+            AddToBaselines(sound, screened.Schema);
         }
 
         model.State = screened.ApplyTo(model.State) with { Race = race };
@@ -199,9 +226,11 @@ internal sealed class ReplayCollect(
         if (sound.Count == 0)
             return race.State;
 
-        var ofFirst = model
-            .First.Predict(screened.SelectSound(), screened.Schema, race.ChooseSample(sound))
-            .ToDictionary();
+        var ofFirst = model.Find(race.State.First) is { Task.IsRule: false } first
+            ? first
+                .Predict(screened.SelectSound(), screened.Schema, race.ChooseSample(sound))
+                .ToDictionary()
+            : null;
         return race.Add(sound, model.Outcomes.Latest, ofFirst, now);
     }
 

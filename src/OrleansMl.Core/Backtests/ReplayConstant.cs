@@ -19,6 +19,9 @@ internal sealed class ReplayConstant(RetrainedTask task)
     private double _weight;
     private double _sum;
 
+    /// <summary>Whether it knows no label yet.</summary>
+    public bool IsEmpty => _weight == 0;
+
     public void Add(DatasetBatch rows, IReadOnlyList<DatasetColumn> schema)
     {
         var label = OutcomeColumns.IndexOf(schema, task.Label);

@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
+using OrleansMl.Core.Retraining.Rules;
 
 namespace OrleansMl.Core.Backtests;
 
@@ -14,26 +15,37 @@ internal sealed class ReplayModel : IDisposable
     private const int KeptMoves = 100;
 
     private readonly ReplayShards _shards;
-    private readonly DatasetManifest _firstRows;
+    private readonly DatasetManifest? _firstRows;
     private readonly Dictionary<int, ReplayVersion> _versions = [];
     private readonly List<int> _deleted = [];
     private List<AliasChange> _moves = [];
     private int _heldVersions;
 
+    /// <param name="rule">The version that serves first; null if there is no rule.</param>
+    /// <param name="given">The training on <paramref name="firstRows"/>; null if the rule starts without rows.</param>
     public ReplayModel(
         ReplayShards shards,
-        ReplayVersion first,
-        DatasetManifest firstRows,
+        ReplayVersion? rule,
+        ReplayVersion? given,
+        DatasetManifest? firstRows,
         RetrainingPolicy policy
     )
     {
         _shards = shards;
         _firstRows = firstRows;
+        var first = (rule ?? given)!;
         Name = first.Snapshot.Id.Name;
         Policy = policy with { Key = null, Keep = [.. first.Task.Weights] };
         Outcomes = new(shards, RetrainingNames.Dataset(Name), OutcomeSource.Of(Name));
         Open = new(shards, RetrainingNames.OpenDataset(Name), OutcomeSource.Of(Name));
-        First = Add(first);
+        foreach (var version in new[] { rule, given }.OfType<ReplayVersion>())
+            Add(version);
+        First = given ?? first;
+        if (rule is not null)
+            State = new()
+            {
+                Rule = new RuleState().Add(rule.Number) with { Given = given?.Number },
+            };
         MoveChampion(first, first.Snapshot.CreatedAt);
     }
 
@@ -48,7 +60,8 @@ internal sealed class ReplayModel : IDisposable
     /// <summary>The young rows.</summary>
     public ReplayDataset Open { get; }
 
-    public ReplayVersion First { get; }
+    /// <summary>The first trained version; the rule until there is one that was given or has served.</summary>
+    public ReplayVersion First { get; private set; }
 
     public ReplayVersion Champion => _versions[_moves[0].To!.Value];
 
@@ -78,7 +91,7 @@ internal sealed class ReplayModel : IDisposable
 
     /// <summary>Returns the rows that one of the versions was trained on.</summary>
     public DatasetManifest FindRows(DatasetVersionId id) =>
-        id == _firstRows.Id ? _firstRows : Outcomes.Find(id.Version)!;
+        id == _firstRows?.Id ? _firstRows : Outcomes.Find(id.Version)!;
 
     /// <summary>Records an incident. Nobody accepts held rows, so they are not kept.</summary>
     public void Hold(IReadOnlyList<HoldReason> reasons, DateTimeOffset now) =>
@@ -101,6 +114,8 @@ internal sealed class ReplayModel : IDisposable
             At = now,
             By = $"flow/{RetrainingNames.Flow(Name)}",
         };
+        if (First.Task.IsRule)
+            First = version;
         _moves = [move, .. _moves.Take(KeptMoves - 1)];
     }
 
@@ -113,6 +128,7 @@ internal sealed class ReplayModel : IDisposable
             Champion.Number,
             _moves[0].From,
             State.Progress.Basis,
+            State.Rule.Challenger?.Version,
             State.Race.Replacement?.Version,
         ];
         foreach (
@@ -136,7 +152,11 @@ internal sealed class ReplayModel : IDisposable
         ];
         Outcomes.Prune(id => id.Version == Outcomes.Latest.Parent || learned.Contains(id));
         Open.Prune(_ => false);
-        _shards.KeepOnly([_firstRows, .. Outcomes.Versions, .. Open.Versions]);
+        _shards.KeepOnly([
+            .. _firstRows is null ? [] : new[] { _firstRows },
+            .. Outcomes.Versions,
+            .. Open.Versions,
+        ]);
     }
 
     public void Dispose()

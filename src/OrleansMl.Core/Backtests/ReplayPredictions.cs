@@ -94,7 +94,7 @@ internal sealed class ReplayPredictions
                 _oldest = Math.Min(_oldest, row);
             }
 
-            Store(BatchRows.Take(_table.Rows, _table.Schema, rows), index =>
+            Store(_model.First, BatchRows.Take(_table.Rows, _table.Schema, rows), index =>
                 (rows[index], some[index].Reference)
             );
         }
@@ -104,29 +104,35 @@ internal sealed class ReplayPredictions
     /// <returns>The predictions by their rows in the batch, without those that the model rejects.</returns>
     public Dictionary<int, PredictedValue> Serve(DatasetBatch batch)
     {
-        var values = Store(batch, index => (_next + index, ""));
+        var values = Store(_model.Champion, batch, index => (_next + index, ""));
         _next += batch.Rows;
         return values;
     }
 
     /// <param name="identify">Returns the row of the table and the reference for a row of the batch.</param>
     private Dictionary<int, PredictedValue> Store(
+        ReplayVersion version,
         DatasetBatch batch,
         Func<int, (int Row, string Reference)> identify
     )
     {
-        var champion = _model.Champion;
-        var inputs = champion.ReadInputs(batch, _table.Schema, batch.RowsOf(null));
-        var values = champion.Predict(inputs).ToDictionary();
+        var inputs = version.ReadInputs(batch, _table.Schema, batch.RowsOf(null));
+        var values = version.Predict(inputs, batch, _table.Schema).ToDictionary();
         if (inputs.Rows.Length > 0)
         {
             var written = ServedRows.Write(
-                champion.Snapshot.Signature,
+                version.Snapshot.Signature,
                 inputs.Tensors,
                 new(_model.Name, "")
                 {
                     Imputed = inputs.GetImputedInTensors(),
-                    Kept = [.. _model.Policy.Keep.Select(Keep)],
+                    Kept =
+                    [
+                        .. KeptColumns
+                            .WithCandidates(_model.Policy)
+                            .Except(version.Task.Inputs)
+                            .Select(Keep),
+                    ],
                 },
                 key: null,
                 inputs.Rows.Length
@@ -134,7 +140,7 @@ internal sealed class ReplayPredictions
             foreach (var (index, (json, _)) in inputs.Rows.Zip(written))
             {
                 var (row, reference) = identify(index);
-                _logged[row] = new(Id, row, champion.Number, reference, _times[row], values[index])
+                _logged[row] = new(Id, row, version.Number, reference, _times[row], values[index])
                 {
                     Inputs = json,
                 };
@@ -204,6 +210,7 @@ internal sealed class ReplayPredictions
             new(new(_times[row], FindArrival(row, now), FindOutcome(row, now), _logged[row]!.Value))
             {
                 Reference = _logged[row]!.Reference,
+                Version = _logged[row]!.Version,
                 LacksKey = true,
                 IsDefault = _states[row] is RowState.HasDefault && FindArrival(row, now) is null,
                 IsLeftOut = _states[row] is RowState.LeftOut,

@@ -26,29 +26,35 @@ internal sealed class ReplayReport(
     private readonly string?[] _causes = new string?[table.Times.Length];
     private readonly List<BacktestEvent> _events = [];
 
-    /// <summary>Records the four predictions of a row.</summary>
+    /// <summary>Records the predictions of a row.</summary>
     /// <param name="calibration">The served one, or null.</param>
     public void Add(
         int row,
-        int version,
+        RetrainedTask champion,
         Calibration? calibration,
         PredictedValue served,
         PredictedValue constant,
         PredictedValue first,
-        PredictedValue retrained
+        PredictedValue retrained,
+        PredictedValue? rule
     )
     {
         var truth = labels[row];
         var label = truth is { } known ? scorer.ToNumber(served, known) : double.NaN;
         var interval = served.Number is { } number ? calibration?.IntervalOf(number) : null;
         _lines[row] = new(
-            version,
+            champion.Version.Id.Version,
+            champion.IsRule,
             label,
             interval is var (lower, upper) ? lower <= label && label <= upper : null,
-            scorer.Score(ProbabilityScaling.Apply(served, calibration), truth),
+            scorer.Score(
+                ProbabilityScaling.Apply(served, champion.IsRule ? null : calibration),
+                truth
+            ),
             scorer.Score(constant, truth),
             scorer.Score(first, truth),
-            scorer.Score(retrained, truth)
+            scorer.Score(retrained, truth),
+            rule is null ? null : scorer.Score(rule, truth)
         );
     }
 
@@ -127,7 +133,7 @@ internal sealed class ReplayReport(
     public void Write(TextWriter file)
     {
         file.Write(
-            "row,predicted_at,known_at,label,version,served,constant,never_updated,retrained,held_cause\n"
+            $"row,predicted_at,known_at,label,version,served,constant,never_updated,retrained,held_cause{(table.HasRule ? ",rule" : "")}\n"
         );
         var text = new StringBuilder();
         foreach (var (row, line) in _lines.Index().Where(each => each.Item is not null))
@@ -145,6 +151,7 @@ internal sealed class ReplayReport(
                     Format(line.First.Prediction),
                     hasRetrained ? Format(line.Retrained.Prediction) : null,
                     _causes[row],
+                    .. line.Rule is { } rule ? new[] { Format(rule.Prediction) } : [],
                 ]
             );
             file.Write(text);
@@ -174,6 +181,7 @@ internal sealed class ReplayReport(
             Rows = rows.Count,
             Scored = scored.Count,
             HeldRows = rows.Count(row => _causes[row] is not null),
+            RuleRows = rows.Count(row => _lines[row]!.IsByRule),
             Version = rows is [.., var last] ? _lines[last]!.Version : 1,
             Promotions = kinds.Count(kind =>
                 kind is BacktestEventKind.Promoted or BacktestEventKind.Replaced
@@ -203,17 +211,20 @@ internal sealed class ReplayReport(
         {
             Served = measure(line => line.Served),
             Constant = measure(line => line.Constant),
+            Rule = table.HasRule ? measure(line => line.Rule!.Value) : null,
             NeverUpdated = measure(line => line.First),
             Retrained = hasRetrained ? measure(line => line.Retrained) : null,
         };
 
     private sealed record Line(
         int Version,
+        bool IsByRule,
         double Label,
         bool? IsCovered,
         RowScore Served,
         RowScore Constant,
         RowScore First,
-        RowScore Retrained
+        RowScore Retrained,
+        RowScore? Rule
     );
 }

@@ -20,9 +20,6 @@ internal sealed class ReplayScorer(RetrainedTask task)
     /// <summary>Returns the metric of a mean of <see cref="RowScore.Loss"/>.</summary>
     public double Pool(double mean) => task.IsClassifier ? mean : Math.Sqrt(mean);
 
-    /// <inheritdoc cref="DecisionCosts.Decide"/>
-    public PredictedValue Decide(PredictedValue constant) => Costs.Decide(constant);
-
     /// <summary>Returns a label as a number, which is 1 for the positive class and 0 for any other.</summary>
     public double ToNumber(PredictedValue served, GroundTruth truth) =>
         task.IsClassifier

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Documents;
@@ -34,6 +35,7 @@ public sealed class ReplayTable
     {
         Dataset = dataset;
         Schema = schema;
+        HasRule = settings.Rule is not null;
         _label = OutcomeColumns.IndexOf(schema, config.Outputs[0].Column);
         _isClassifier = config.Outputs[0].Type is not FeatureType.Number;
 
@@ -77,6 +79,8 @@ public sealed class ReplayTable
 
     /// <summary>Null for a label that is missing, or that never became known.</summary>
     internal DateTimeOffset?[] KnownAt { get; }
+
+    internal bool HasRule { get; }
 
     internal string Label => Schema[_label].Name;
 
@@ -158,7 +162,10 @@ public sealed class ReplayTable
             (_, place) => ColumnBatch.Join(batches.ConvertAll(batch => batch.Columns[place]))
         );
         byte[] splits = [.. batches.SelectMany(batch => batch.Splits)];
-        return new(settings, config, dataset, schema, new(splits.Length, splits, [.. columns]));
+        var rows = new DatasetBatch(splits.Length, splits, [.. columns]);
+        if (settings.Rule is { } rule)
+            (schema, rows) = AddRule(schema, rows, Find(dataset.Id, schema, "rule", rule));
+        return new(settings, config, dataset, schema, rows);
     }
 
     /// <summary>Counts the rows that were predicted before a time.</summary>
@@ -186,6 +193,35 @@ public sealed class ReplayTable
         return labels.NumberAt(row) is var number && double.IsFinite(number)
             ? new(null, number)
             : null;
+    }
+
+    /// <summary>Copies the rule's predictions into the column in which requests send them.</summary>
+    private static (List<DatasetColumn> Schema, DatasetBatch Rows) AddRule(
+        List<DatasetColumn> schema,
+        DatasetBatch rows,
+        DatasetColumn source
+    )
+    {
+        if (source.Shape.Count > 0)
+            throw new InvalidInputException(
+                $"rule: expected one class or number per row, but '{source.Name}' holds vectors."
+            );
+
+        var values = rows.Columns[OutcomeColumns.IndexOf(schema, source.Name)];
+        List<DatasetColumn> extended =
+        [
+            .. schema.Where(column => column.Name != RetrainingPolicy.RuleColumn),
+            new() { Name = RetrainingPolicy.RuleColumn, Kind = ColumnKind.Text },
+        ];
+        return (
+            extended,
+            OutcomeBatches.Replace(
+                OutcomeBatches.Project(rows, schema, extended),
+                extended,
+                RetrainingPolicy.RuleColumn,
+                (row, _) => RowId.TextOf(source, values, row)
+            )
+        );
     }
 
     private static DatasetColumn Find(

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
@@ -14,19 +15,36 @@ using static System.FormattableString;
 namespace OrleansMl.Core.Backtests;
 
 /// <summary>Runs the trainings of a replay, and describes their results as the registry would.</summary>
-internal sealed class ReplayTrainer(BacktestJob backtest, IReplayEngine engine)
+internal sealed class ReplayTrainer(
+    BacktestJob backtest,
+    IReplayEngine engine,
+    RetrainingPolicy policy
+)
 {
     private int _trainings;
 
+    /// <summary>Returns a version that stands for the rule.</summary>
+    /// <inheritdoc cref="ReplayRule.Describe" path="/param"/>
+    public ReplayVersion CreateRule(
+        ReplayRule rule,
+        int number,
+        DatasetVersionId? rows,
+        DateTimeOffset now
+    ) =>
+        new(engine, rule.Describe(number, rows, now), files: new(), directory: null)
+        {
+            Rule = rule,
+        };
+
     /// <summary>Runs the first training.</summary>
     /// <exception cref="InvalidInputException">It fails, or outcomes cannot update its result.</exception>
-    public ReplayVersion TrainFirst(DatasetManifest rows, DateTimeOffset now) =>
+    public ReplayVersion TrainFirst(DatasetManifest rows, int number, DateTimeOffset now) =>
         Train(
             CreateJob(backtest.Training.Config, rows) with
             {
                 KeepsNumericIds = backtest.Training.KeepsNumericIds,
             },
-            number: 1,
+            number,
             parent: null,
             now
         );
@@ -42,7 +60,7 @@ internal sealed class ReplayTrainer(BacktestJob backtest, IReplayEngine engine)
     )
     {
         var job = CreateJob(
-            CycleConfigs.OfTraining(champion, rows, first, refits: true),
+            CycleConfigs.OfTraining(champion, rows, first, refits: true, policy.CandidateInputs),
             rows,
             champion
         );
@@ -53,7 +71,13 @@ internal sealed class ReplayTrainer(BacktestJob backtest, IReplayEngine engine)
         catch (InvalidInputException)
         {
             job = CreateJob(
-                CycleConfigs.OfTraining(champion, rows, first, refits: false),
+                CycleConfigs.OfTraining(
+                    champion,
+                    rows,
+                    first,
+                    refits: false,
+                    policy.CandidateInputs
+                ),
                 rows,
                 champion
             );

@@ -14,6 +14,8 @@ internal sealed class ReplayUpdate(
     ReplayModel model,
     ReplayTrainer trainer,
     ReplayComparer comparer,
+    ReplayTakeover takeover,
+    ReplayRule? rule,
     ReplayReport report
 )
 {
@@ -21,6 +23,12 @@ internal sealed class ReplayUpdate(
     public void Run(DateTimeOffset now)
     {
         model.State = UpdateRules.Review(model.Cycle, now);
+        if (model.Champion.Task.IsRule)
+        {
+            takeover.Run(now);
+            return;
+        }
+
         var rules = new UpdateRules(
             model.Cycle,
             model.Outcomes.Latest,
@@ -31,7 +39,7 @@ internal sealed class ReplayUpdate(
 
         model.State = UpdateRules.Begin(model.State);
         var trained = Train(rules, now);
-        model.State = rules.Conclude(model.State, Describe(trained));
+        model.State = rules.Conclude(model.State, trained.Describe());
 
         var candidate = new CandidateRules(rules, trained.Snapshot.Id);
         var verdict = candidate.FindComparison() is { } comparison
@@ -45,13 +53,6 @@ internal sealed class ReplayUpdate(
             Promote(trained, replacement: null, now);
     }
 
-    private static CycleVersion Describe(ReplayVersion version) =>
-        new(
-            version.Number,
-            version.Snapshot.Lineage.Dataset!.Value.Version,
-            $"{version.Snapshot.Lineage.Run}"
-        );
-
     private ReplayVersion Train(UpdateRules rules, DateTimeOffset now)
     {
         var champion = rules.Cycle.Champion;
@@ -60,7 +61,7 @@ internal sealed class ReplayUpdate(
             start is null
                 ? trainer.Retrain(champion, rules.Rows, model.State.Config, model.NextVersion, now)
                 : trainer.Update(
-                    champion,
+                    start.Task,
                     start,
                     rules.Rows,
                     model.Open.Find(rules.Open?.Version),
@@ -83,7 +84,7 @@ internal sealed class ReplayUpdate(
         var basis = model.Add(
             trainer.Retrain(rules.Cycle.Champion, rows, model.State.Config, model.NextVersion, now)
         );
-        model.State = UpdateRules.RecordBasis(model.State, Describe(basis));
+        model.State = UpdateRules.RecordBasis(model.State, basis.Describe());
         return basis;
     }
 
@@ -96,7 +97,7 @@ internal sealed class ReplayUpdate(
     {
         var version =
             kind is ReplacementKind.Training
-                ? Describe(trained)
+                ? trained.Describe()
                 : candidate.FindFallback(kind) ?? CreateFallback(kind, now);
         model.State = candidate.Replace(model.State, kind, version, now);
         Promote(model.Find(version.Version)!, model.State.Race.Replacement, now);
@@ -105,11 +106,15 @@ internal sealed class ReplayUpdate(
     private CycleVersion CreateFallback(ReplacementKind kind, DateTimeOffset now)
     {
         var rows = model.Outcomes.Latest;
-        var fallback =
-            kind is ReplacementKind.FirstVersion
-                ? model.First.Copy(model.NextVersion, now)
-                : trainer.TrainConstant(model.Champion.Task, rows, model.NextVersion, now);
-        return Describe(model.Add(fallback)) with { Dataset = rows.Id.Version };
+        var fallback = kind switch
+        {
+            ReplacementKind.FirstVersion => model.First.Copy(model.NextVersion, now),
+            ReplacementKind.Rule => trainer.CreateRule(rule!, model.NextVersion, rows.Id, now),
+            _ => trainer.TrainConstant(model.Champion.Task, rows, model.NextVersion, now),
+        };
+        if (fallback.Task.IsRule)
+            model.State = model.State with { Rule = model.State.Rule.Add(fallback.Number) };
+        return model.Add(fallback).Describe() with { Dataset = rows.Id.Version };
     }
 
     private void Promote(ReplayVersion version, Replacement? replacement, DateTimeOffset now)

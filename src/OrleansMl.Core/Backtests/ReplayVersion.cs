@@ -25,9 +25,16 @@ internal sealed class ReplayVersion(
 
     public RetrainedTask Task => task;
 
+    /// <summary>The rule that it stands for, or null. Such a version has no files.</summary>
+    public ReplayRule? Rule { get; init; }
+
     public ModelVersionSnapshot Snapshot => task.Version;
 
     public int Number => Snapshot.Id.Version;
+
+    /// <summary>Returns the version as a cycle records it.</summary>
+    public CycleVersion Describe() =>
+        new(Number, Snapshot.Lineage.Dataset!.Value.Version, $"{Snapshot.Lineage.Run}");
 
     /// <summary>Returns the version as the start of an update.</summary>
     public WarmStartInput AsStart() =>
@@ -99,7 +106,17 @@ internal sealed class ReplayVersion(
         DatasetBatch batch,
         IReadOnlyList<DatasetColumn> schema,
         int[] rows
-    ) => rows.Length == 0 ? [] : Predict(ReadInputs(batch, schema, rows));
+    ) => rows.Length == 0 ? [] : Predict(ReadInputs(batch, schema, rows), batch, schema);
+
+    /// <param name="inputs">The result of <see cref="ReadInputs"/> for the batch.</param>
+    public IEnumerable<(int Row, PredictedValue Value)> Predict(
+        InputRows inputs,
+        DatasetBatch batch,
+        IReadOnlyList<DatasetColumn> schema
+    ) =>
+        Rule?.Predict(batch, schema) is { } values
+            ? inputs.Rows.Select(row => (row, values[row]))
+            : Predict(inputs);
 
     public IEnumerable<(int Row, PredictedValue Value)> Predict(InputRows inputs) =>
         inputs.Rows.Length == 0

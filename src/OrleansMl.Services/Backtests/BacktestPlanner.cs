@@ -72,6 +72,7 @@ internal sealed class BacktestPlanner(
                 Time = config.Time!,
                 KnownAt = config.Outcomes?.KnownAt,
                 Delay = document.Delay,
+                Rule = document.Rule,
                 Start = document.Start,
                 Period = document.Period,
                 Every = document.Every,

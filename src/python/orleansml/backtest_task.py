@@ -10,7 +10,13 @@ import pandas as pd
 from ._transport import Json
 from .task import Task
 
-_WAYS = {"served": "served", "constant": "constant", "neverUpdated": "never_updated", "retrained": "retrained"}
+_WAYS = {
+    "served": "served",
+    "rule": "rule",
+    "constant": "constant",
+    "neverUpdated": "never_updated",
+    "retrained": "retrained",
+}
 _COUNTS = {"version": "version", "promotions": "promotions", "rollbacks": "rollbacks", "heldRows": "held_rows"}
 
 
@@ -32,7 +38,7 @@ class Backtest(Task, kinds=("backtest",)):
     def periods(self) -> pd.DataFrame:
         """A row per period, by its start: the loss of `served`, `constant`, `never_updated` and `retrained`.
 
-        If the training sets costs, the same names follow with the prefix `cost_`.
+        A `rule` is scored too. If the training sets costs, the same names follow with the prefix `cost_`.
         """
         periods = (self.result or {}).get("periods", [])
         starts = pd.to_datetime([period["start"] for period in periods], format="ISO8601", utc=True)

@@ -53,6 +53,34 @@ public sealed class TypedBacktestTests(CasesSilo silo) : TypedTest(silo)
     }
 
     [Fact]
+    public async Task The_rule_of_the_options_serves_first_and_is_scored()
+    {
+        var result = await Http.BacktestAsync(
+            Orders(),
+            order => order.Earlier,
+            "replayed-rule",
+            Options with
+            {
+                Rule = _ => 9,
+            },
+            new()
+            {
+                Start = DateTimeOffset.MinValue,
+                Every = Week,
+                Retrain = false,
+            },
+            Cancel
+        );
+
+        Assert.Equal(
+            Math.Sqrt(Orders().Average(order => Math.Pow(order.Earlier!.Value - 9, 2))),
+            result.Total.Loss!.Rule!.Value,
+            1e-6
+        );
+        Assert.Equal((168, 0), (result.Periods[0].RuleRows, result.Periods[^1].RuleRows));
+    }
+
+    [Fact]
     public async Task Rows_that_cannot_be_replayed_give_an_error_and_are_deleted()
     {
         const string Name = "replayed-early";

@@ -69,7 +69,7 @@ internal sealed class BacktestBench : IDisposable
             dataset: table
             time: t
             {{(settings.KnownAt is null ? "" : $"outcomes: {{ known_at: {settings.KnownAt} }}")}}
-            input_features: all
+            input_features: {{(settings.Rule is null ? "all" : $"{{ except: [{settings.Rule}] }}")}}
             output_features: [{ name: y, type: {{type}}{{(output is null ? "" : $", {output}")}} }]
             {{model}}
             """;

@@ -2,9 +2,11 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Client.Typed.Lifecycle;
+using OrleansMl.Client.Typed.Rules;
 using OrleansMl.Client.Typed.Windows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Backtests;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Work;
 using static System.FormattableString;
 
@@ -30,7 +32,12 @@ internal sealed class ModelBacktest<TRow, TLabel>(
     {
         // Wrong options must fail before the query runs.
         CheckOptions();
-        var training = definition.Training;
+        var training = definition.Rule is { } rule
+            ? definition.Training with
+            {
+                Rule = row => Predict(rule, row),
+            }
+            : definition.Training;
         var joined = await JoinedViews.FindColumnsAsync(cluster, training.Yaml, cancellationToken);
         var columns = new TrainingColumns<TRow>(definition.Label, training, joined: joined);
         var windows = columns.Windows?.For(definition.Name);
@@ -39,6 +46,14 @@ internal sealed class ModelBacktest<TRow, TLabel>(
         await UploadAsync(rows, columns, windows, cancellationToken);
         var result = await WaitAsync(document, cancellationToken);
         return result with { Notes = [.. columns.Warnings, .. result.Notes] };
+    }
+
+    // A rule that fails for a row could not have served it.
+    private static string? Predict(ApplicationRule<TRow, TLabel> rule, TRow row)
+    {
+        var called = rule.Call(row);
+        called.Error?.Throw();
+        return called.Text;
     }
 
     private void CheckOptions()
@@ -79,6 +94,7 @@ internal sealed class ModelBacktest<TRow, TLabel>(
                     "views",
                     windows is null ? null : new JsonArray([.. windows.Views.Select(DescribeView)])
                 ),
+                ("rule", definition.Rule is null ? null : RetrainingPolicy.RuleColumn),
                 ("delay", Format(replay.Delay)),
                 ("start", replay.Start is { } start ? Invariant($"{start:O}") : null),
                 ("period", Format(replay.Period)),

@@ -18,8 +18,11 @@ public sealed record BacktestPeriod
     /// <summary>The predictions whose rows were held back from training.</summary>
     public required long HeldRows { get; init; }
 
-    /// <summary>The version that served the last prediction. The first training is version 1.</summary>
+    /// <summary>The version that served the last prediction. Version 1 is the rule if there is one, and otherwise the first training.</summary>
     public required int Version { get; init; }
+
+    /// <summary>The predictions that the rule made, because no model had clearly beaten it.</summary>
+    public long RuleRows { get; init; }
 
     /// <summary>How often an update or a replacement became the champion.</summary>
     public int Promotions { get; init; }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Backtests;
 
-/// <summary>What continuous training would have served on a table's rows, compared with three simpler ways to serve them.</summary>
+/// <summary>What continuous training would have served on a table's rows, compared with simpler ways to serve them.</summary>
 public sealed record BacktestResult
 {
     /// <summary>
@@ -28,7 +28,7 @@ public sealed record BacktestResult
         init;
     }
 
-    /// <summary>Whether continuous training pays, and by how much, in two or three sentences.</summary>
+    /// <summary>Whether continuous training pays, and by how much, in a few sentences.</summary>
     public string Verdict { get; init; } = "";
 
     /// <summary>The metric of every loss: <c>rmse</c> or <c>log_loss</c>.</summary>

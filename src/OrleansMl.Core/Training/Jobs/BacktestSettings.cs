@@ -14,6 +14,9 @@ public sealed record BacktestSettings
     /// <summary>How long after its prediction each label is known, without <see cref="KnownAt"/>; null for at once.</summary>
     public TimeSpan? Delay { get; init; }
 
+    /// <summary>The column with the predictions of the application's rule, or null.</summary>
+    public string? Rule { get; init; }
+
     /// <summary>The time of the first training; null for the time by which a third of the rows were predicted.</summary>
     public DateTimeOffset? Start { get; init; }
 

@@ -29,6 +29,7 @@ class BacktestCalls(DatasetCalls):
         time: str | None = None,
         known_at: str | None = None,
         delay: Duration | None = None,
+        rule: str | None = None,
         start: str | date | None = None,
         period: Duration | None = None,
         every: Duration | None = None,
@@ -50,6 +51,9 @@ class BacktestCalls(DatasetCalls):
         `delay`, such as "3d". The first training is at `start`, cycles run `every` so often, and each `period` is
         scored. `retrain=False` leaves out the comparison with trainings from scratch. `outcome_wait`,
         `default_outcome` and `min_outcomes` replace the model's settings.
+
+        `rule` is a column with the predictions of the rule that the application uses today. The rule serves until a
+        model clearly beats it, and is scored in every period. With a rule, `start` may precede all rows.
         """
         if len(given(model=model, config=config, target=target)) != 1:
             raise InvalidInputError("Expected exactly one of model, config and target.")
@@ -64,6 +68,7 @@ class BacktestCalls(DatasetCalls):
             target=target,
             time=time,
             known_at=known_at,
+            rule=rule,
             start=start,
             retrain=retrain,
             default_outcome=_kept_columns.text_of(default_outcome),

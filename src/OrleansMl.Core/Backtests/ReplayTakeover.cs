@@ -1,0 +1,112 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Backtests;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Decisions;
+using OrleansMl.Core.Retraining.Rules;
+
+namespace OrleansMl.Core.Backtests;
+
+/// <summary>The step <see cref="RetrainingFlow.Update"/> of a replay while the rule serves. <see cref="TakeoverRules"/> decides.</summary>
+internal sealed class ReplayTakeover(
+    ReplayModel model,
+    ReplayShards shards,
+    ReplayTrainer trainer,
+    ReplayCollect collect,
+    ReplayReport report
+)
+{
+    /// <exception cref="Contracts.InvalidInputException">A training failed.</exception>
+    public void Run(DateTimeOffset now)
+    {
+        var rows = model.Outcomes.Latest;
+        var rules = new TakeoverRules(model.Cycle, rows);
+        CycleVersion challenger;
+        if (rules.Given is { } given)
+            challenger = model.Find(given)!.Describe() with { Dataset = model.State.SourceCopy };
+        else if (rules.FindObstacle() is not null)
+            return;
+        else
+        {
+            challenger = model
+                .Add(
+                    trainer.Retrain(
+                        model.Champion.Task,
+                        rows,
+                        model.State.Config,
+                        model.NextVersion,
+                        now
+                    )
+                )
+                .Describe();
+            model.State = UpdateRules.Record(model.State, challenger);
+        }
+
+        var version = model.Find(challenger.Version)!;
+        (model.State, var note) = rules.Judge(
+            model.State,
+            challenger,
+            ScoreHeldOut(version),
+            ScoreLater(rules.Previous, rows)
+        );
+        if (!TakeoverRules.TakesOver(model.State, challenger))
+        {
+            report.Add(now, BacktestEventKind.Rejected, version.Number, note);
+            return;
+        }
+
+        collect.Calibrate(version, now);
+        model.MoveChampion(version, now);
+        report.Add(now, BacktestEventKind.Promoted, version.Number, note);
+    }
+
+    private ChallengeRows ScoreHeldOut(ReplayVersion version)
+    {
+        var rows = model.FindRows(version.Snapshot.Lineage.Dataset!.Value);
+        var scores = new ChallengeRows(version.Task, rows.Schema);
+        var judged = version.FindJudged(rows);
+
+        // The served model has learned the rows that its judged fit held out.
+        if (judged is null && version.Snapshot.Judged is not null)
+            return scores;
+
+        foreach (var range in rows.Shards.GetRanges().Reverse().TakeWhile(_ => !scores.IsComplete))
+        {
+            var position = range.Position;
+            foreach (var batch in shards.Read(range, rows.Schema))
+            {
+                var first = position;
+                position += batch.Rows;
+                var chosen = Array.FindAll(batch.RowsOf(null), row =>
+                    judged?.Contains(first + row) ?? batch.Splits[row] == DatasetSplits.Test
+                );
+                scores.Add(
+                    batch,
+                    judged is null || chosen.Length == 0
+                        ? version.Predict(batch, rows.Schema, chosen)
+                        : chosen.Zip(
+                            version.Task.Live.Evaluator.Decode(judged.Take(first, chosen).Outputs)
+                        )
+                );
+            }
+        }
+
+        return scores;
+    }
+
+    private ChallengeRows? ScoreLater(CycleVersion? previous, DatasetManifest rows)
+    {
+        if (model.Find(previous?.Version) is not { } version)
+            return null;
+
+        var scores = new ChallengeRows(version.Task, rows.Schema);
+        foreach (
+            var batch in rows.AddedAfter(previous!.Dataset)
+                .SelectMany(range => shards.Read(range, rows.Schema))
+                .TakeWhile(_ => !scores.IsComplete)
+        )
+            scores.Add(batch, version.Predict(batch, rows.Schema, batch.RowsOf(null)));
+        return scores;
+    }
+}
