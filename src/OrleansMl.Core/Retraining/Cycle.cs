@@ -62,6 +62,8 @@ public sealed record Cycle(
     /// </summary>
     public bool IsChosenByPerson =>
         Moves.FirstOrDefault() is { From: not null } move
+        // An application without rows registers its rule again when its class or its options change.
+        && !(Champion.IsRule && move.To > move.From)
         && !(
             move.By.StartsWith("flow/", StringComparison.Ordinal)
             || (

@@ -65,6 +65,19 @@ public sealed class RuleStartTests(CasesSilo silo) : TypedTest(silo)
         );
         Assert.Equal(latest, (await Api.Models.GetAsync(Name, Cancel)).LatestVersion);
         AssertMentions("No tariff.", Warnings);
+
+        // Other options are trained on the earlier outcomes.
+        using var changed = await StartAsync(
+            Grains,
+            Name,
+            Heavy with
+            {
+                Training = new() { Costs = new(FalseNegative: 2) },
+            }
+        );
+        status = await ModelOf(changed).RetrainAsync(Cancel);
+        var last = await ModelOf(changed).PredictAsync(early[0], Cancel);
+        Assert.True(last.Source is PredictionSource.Model && last.Version > latest, status.Summary);
     }
 
     [Theory]

@@ -106,6 +106,7 @@ public sealed class RuleTests
         var loop = new FakeLoop();
         loop.Collect(loop.Outcomes(100, served: 0));
         loop.Promote();
+        loop.State = loop.State with { TrainedRows = 1_000 };
         List<long> fromScratch = [];
         for (var cycle = 0; cycle < 40; cycle++)
         {
