@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Retraining.Reporting;
-using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Retraining;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Federated.Devices;
-using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Services.Publishing;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Services.Retraining;
 

@@ -2,7 +2,6 @@ using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Scoring;

@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Serving.Traffic;
+namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>A hash of text that is the same in every process, version and machine, unlike <see cref="string.GetHashCode()"/>.</summary>
 internal static class KeyHash

@@ -1,5 +1,3 @@
-using OrleansMl.Core.Serving.Traffic;
-
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>

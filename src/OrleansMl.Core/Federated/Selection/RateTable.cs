@@ -1,4 +1,4 @@
-using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Core.Federated.Selection;
 

@@ -1,5 +1,5 @@
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Incidents;
-using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Monitoring.Inputs;
 

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
-using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Retraining.Changes;
 

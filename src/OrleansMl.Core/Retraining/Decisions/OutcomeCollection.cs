@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Shards;
@@ -9,7 +10,6 @@ using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Inputs;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining.Delays;
-using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Retraining.Decisions;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Retraining.Races;
-using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Retraining.Leaks;
 

@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Serving.Traffic;
+
 namespace OrleansMl.Core.Serving.Traffic;
 
 /// <summary>Draws from the distributions that bandits need.</summary>

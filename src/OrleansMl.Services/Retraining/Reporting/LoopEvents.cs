@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Reporting;
-using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Services.Retraining.Reporting;
 

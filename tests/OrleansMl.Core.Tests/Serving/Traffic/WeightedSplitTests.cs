@@ -1,4 +1,5 @@
 using CsCheck;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Tests.Serving.Traffic;
