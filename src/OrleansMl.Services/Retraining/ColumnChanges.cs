@@ -55,7 +55,6 @@ internal sealed class ColumnChanges(
         CancellationToken stop
     )
     {
-        var served = cycle.Champion.Version;
         cycle = cycle with { Champion = training };
         if (rows is not null)
             cycle = await FindRenamesAsync(cycle, rows, table, stop);
@@ -73,15 +72,7 @@ internal sealed class ColumnChanges(
             return new(cycle, rows, rows, keepsLabel);
         }
 
-        // After a rollback, the champion's own version of the dataset still has the outcomes of its label.
-        var restored =
-            served.Id != training.Version.Id
-            && served.Lineage.Dataset is { } learned
-            && learned.Name == cycle.Dataset
-                ? await datasets.FindAsync(learned.Name, learned.Version, stop)
-                : null;
-        var hasLabel = restored?.Schema.Any(column => column.Name == training.Label) is true;
-        return new(cycle, rows, hasLabel ? restored : null, keepsLabel);
+        return new(cycle, rows, await FindEarlierRowsAsync(cycle, stop), keepsLabel);
     }
 
     /// <summary>Returns a table's values of some columns for some keys.</summary>
@@ -124,6 +115,25 @@ internal sealed class ColumnChanges(
         IReadOnlyList<DatasetColumn> columns,
         CancellationToken stop
     ) => reader.Read(rows, [.. columns.Select(column => column.Name)], stop);
+
+    /// <summary>Returns the last version of the dataset that a cycle has learned for the champion's label, as before a rollback; or null.</summary>
+    private async Task<DatasetManifest?> FindEarlierRowsAsync(Cycle cycle, CancellationToken stop)
+    {
+        var model = grains.GetGrain<IModelGrain>(cycle.Model);
+        foreach (var own in cycle.State.Versions.OrderByDescending(each => each.Dataset))
+        {
+            if (
+                await model.GetVersionAsync(own.Version, stop) is { } version
+                && RetrainedTask.CanUpdate(version)
+                && RetrainedTask.Of(version).Label == cycle.Champion.Label
+                && await datasets.FindAsync(cycle.Dataset, own.Dataset, stop) is { } rows
+                && NamesOf(rows).Contains(cycle.Champion.Label)
+            )
+                return rows;
+        }
+
+        return null;
+    }
 
     // They are stored before the rows are renamed, which could not show them again.
     private async Task<Cycle> FindRenamesAsync(

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Tables;
 
@@ -50,8 +51,10 @@ internal sealed class DeclaredRows(
                     cancellationToken
                 );
         rows = change?.Rows ?? rows;
-        if (change is { KeepsLabel: false } && rows is not null)
-            rows = await RewriteAsync(rows.Schema, []);
+        var kept =
+            change is null ? rows
+            : change.KeepsLabel ? change.Kept
+            : null;
 
         // Earlier rows could not get a vector whose length is still unknown.
         var declared = EmptyTable
@@ -60,13 +63,22 @@ internal sealed class DeclaredRows(
         var schema = OutcomeColumns.Of(
             rows is not null && change is null
                 ? rows.Schema
-                : [.. declared.UnionBy(rows?.Schema ?? [], column => column.Name)],
+                : [.. declared.UnionBy(kept?.Schema ?? [], column => column.Name)],
             champion,
             cycle.Policy,
             cycle.IsUpgrading
         );
-        if (rows is not null && !OutcomeColumns.AreSame(rows.Schema, schema))
-            rows = await RewriteAsync(schema, [.. ShardPart.Of(rows)]);
+        if (rows is not null && kept is null)
+            rows = await ClearAsync(cycle, schema, cancellationToken);
+        else if (rows is not null && !OutcomeColumns.AreSame(rows.Schema, schema))
+            rows = await datasets.RewriteAsync(
+                cycle.Dataset,
+                cycle.Model,
+                rows,
+                schema,
+                [.. ShardPart.Of(rows)],
+                cancellationToken
+            );
         if (change is not null)
             cycle = await cycles.ChangeAsync(
                 cycle,
@@ -74,7 +86,7 @@ internal sealed class DeclaredRows(
                     change.Forget(state) with
                     {
                         Source = null,
-                        SourceCopy = rows is null ? 0 : state.SourceCopy,
+                        SourceCopy = kept is null ? rows?.Id.Version ?? 0 : state.SourceCopy,
                         // The version that a bundle's training started from stayed in its cluster.
                         Config = champion.IsImported
                             ? CycleConfigs.WithStart(champion.Version.Lineage.Config!, start: null)
@@ -90,8 +102,20 @@ internal sealed class DeclaredRows(
                 cancellationToken
             );
         return (cycle, rows ?? EmptyTable.Of(cycle.Dataset, schema), null);
-
-        Task<DatasetManifest?> RewriteAsync(IReadOnlyList<DatasetColumn> next, ShardPart[] parts) =>
-            datasets.RewriteAsync(cycle.Dataset, cycle.Model, rows, next, parts, cancellationToken);
     }
+
+    // The versions of the earlier label still need the dataset, and its latest version needs a row. No training learns one without a label.
+    private Task<DatasetManifest> ClearAsync(
+        Cycle cycle,
+        IReadOnlyList<DatasetColumn> schema,
+        CancellationToken cancellationToken
+    ) =>
+        datasets.AppendAsync(
+            cycle.Dataset,
+            cycle.Model,
+            parent: null,
+            schema,
+            [OutcomeBatches.Project(new DatasetBatch(1, [DatasetSplits.Train], []), [], schema)],
+            cancellationToken
+        );
 }
