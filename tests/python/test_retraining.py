@@ -1,11 +1,13 @@
 """Continuous training from Python."""
 
+import json
 import uuid
 from datetime import timedelta
 
 import numpy as np
 import pandas as pd
 import pytest
+from waiting import eventually
 
 import orleansml
 from orleansml import _outcomes
@@ -92,6 +94,47 @@ def test_a_public_key_speaks_only_for_its_own_predictions(silo, client, model):
     stored = client.export_dataset(client.retrain(model).dataset).dropna(subset="prediction_id").sort_values("a")
     rows = list(zip(stored.a, stored.order.fillna(""), stored.y))
     assert rows == [(0.25, "7001", "late"), (1.0, "", "early"), (1.5, "", "early")]
+
+
+def test_a_report_scores_the_served_probabilities_and_the_status_names_held_rows(client, oml, model):
+    client.retrain(model, continuous=True, key="order", min_outcomes=10_000)
+    since = pd.Timestamp.now("Asia/Tokyo")
+    rows = draw(300, first=1_000)
+    predicted = client.predict(model, rows.drop(columns="y"))
+    client.report_outcomes(model, rows.assign(y=rows.y.mask(rows.index == 0, "lost")), key="order", label="y")
+    client.retrain(model)
+
+    report = client.get_retraining_report(model, since)
+    text = oml("model", "retrain", model, "--report", "--since", since.isoformat()).stdout
+
+    right = predicted.probability_late.where(rows.y == "late", predicted.probability_early)
+    assert report.loss == pytest.approx(-np.log(right[1:]).mean(), rel=1e-4)
+    assert [report.counts[name] for name in ("predictions", "outcomes", "scored")] == [300, 300, 299]
+    assert report.held_rows == {"unknown_labels": 1}
+    assert list(report.baselines.index) == ["first_version", "constant"]
+    assert "better than a constant" in repr(report)
+    assert "Held rows: 1 unknown_labels." in text
+    assert text.rstrip().endswith(report.verdict)
+    assert "1 row is held in the dataset" in oml("model", "retrain", model, "--status").stdout
+    assert client.get_retraining_report(model, until=since).counts["predictions"] == 0
+    assert not any("scores" in name for name in client.export_dataset(f"{model}-outcomes").columns)
+
+
+def test_monitoring_prints_dates_as_dates(client, oml):
+    name = f"dated-{uuid.uuid4().hex[:8]}"
+    rows = draw(300).drop(columns="order").assign(day=pd.date_range("2011-01-01", periods=300))
+    client.import_dataset(name, rows)
+    inputs = [{"name": "a", "type": "number"}, {"name": "day", "type": "date"}]
+    config = {"model": name, "dataset": name, "model_type": "trees", "input_features": inputs}
+    client.train(config | {"output_features": [{"name": "y", "type": "category"}]}, progress=False)
+    client.retrain(name, continuous=True)
+    client.predict(name, rows[["a", "day"]][:3])
+
+    eventually(lambda: "2011-01-02 00:00:00Z" in oml("model", "monitoring", name).stdout)
+
+    [version] = json.loads(oml("model", "monitoring", name, "--json").stdout)["versions"]
+    [day] = [feature for feature in version["total"]["features"] if feature.get("isDate")]
+    assert all("2011-" in each["label"] for each in day["histogram"])
 
 
 def test_each_report_by_key_has_an_id():

@@ -6,6 +6,7 @@ using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Reporting;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Storage.Blocks;
 using OrleansMl.Storage.Operations;
@@ -157,5 +158,65 @@ public abstract class PredictionBlockContract(DatabaseProvider provider, Postgre
             [("2", 20, true), ("3", 30, true), ("5", 50, false)],
             rows.Select(row => (row.Prediction.Inputs, row.Truth?.AsNumber(), row.IsRepeated))
         );
+    }
+
+    [Fact]
+    public async Task A_period_counts_its_predictions_once_before_and_after_they_expire()
+    {
+        var history = Get<ILoopHistory>();
+        await Rows.ChangeStateAsync(Model, state => state, Token);
+        await AddAsync(
+            Predicted(1, "a"),
+            Predicted(2, "b"),
+            Predicted(3, "c"),
+            Predicted(4_000, "d")
+        );
+        await ReportAsync("a", 1, knownAt: 9);
+        await CollectAsync();
+        await ReportAsync("a", 2, knownAt: 10, isCorrection: true);
+        await ReportAsync("b", 1, knownAt: 10);
+        Assert.Equal(
+            (3, 1, 1),
+            await history.CountPredictionsAsync(Model, At(0), At(3_600), Token)
+        );
+
+        await CollectAsync();
+        for (var cleanup = 0; cleanup < 2; cleanup++)
+        {
+            await Rows.ForgetUnreportedAsync(Model, At(5_000), Token);
+            await Quality.ForgetAsync(Model, At(5_000), int.MaxValue, 0, Token);
+        }
+
+        Assert.Equal(0, await CountRowsAsync("oml_outcome_block"));
+        Assert.Equal(
+            (3, 0, 0),
+            await history.CountPredictionsAsync(Model, At(0), At(3_600), Token)
+        );
+        Assert.Equal(
+            (1, 0, 0),
+            await history.CountPredictionsAsync(Model, At(3_600), At(7_200), Token)
+        );
+    }
+
+    [Fact]
+    public async Task An_event_is_kept_once_until_it_is_too_old_or_its_model_is_purged()
+    {
+        var history = Get<ILoopHistory>();
+        var now = Get<TimeProvider>().GetUtcNow();
+        LoopEvent recent = new(
+            LoopEventKind.Promotion,
+            now.AddYears(-1).ToUnixTimeMilliseconds(),
+            2
+        );
+        LoopEvent old = new(LoopEventKind.Cycle, now.AddYears(-6).ToUnixTimeMilliseconds(), 1);
+        await Rows.ChangeStateAsync(Model, state => state, Token);
+
+        await history.RecordAsync(Model, [recent, old], Token);
+        await history.RecordAsync(Model, [recent], Token);
+        Assert.Equal([recent], await history.ReadAsync(Model, now.AddYears(-9), now, Token));
+
+        await Get<IResourceRows>().PurgeMonitoringAsync(Model, Token);
+        await history.RecordAsync(Model, [recent], Token);
+        Assert.Empty(await history.ReadAsync(Model, now.AddYears(-9), now, Token));
     }
 }
