@@ -324,7 +324,7 @@ def test_a_model_that_a_user_trains_again_has_each_case_once(silo):
     assert sorted(loop.client.export_dataset(status.dataset).case.astype(int)) == list(rows.case)
 
 
-def test_rows_from_before_a_new_input_are_set_aside_without_an_alert(silo):
+def test_rows_from_before_a_new_input_are_learned_without_it(silo):
     loop = Loop(silo, draw(500, 0).drop(columns="b"))
     loop.cycle(draw(200, 1).drop(columns="b"))
     late = loop.predict(draw(200, 2).drop(columns="b"))
@@ -334,8 +334,19 @@ def test_rows_from_before_a_new_input_are_set_aside_without_an_alert(silo):
     loop.report(late)
     status = loop.cycle(draw(100, 3))
 
-    assert (status.rows, status.held_rows, loop.alerts()) == (100, 400, [])
-    assert loop.rows().b.notna().all()
+    assert (status.rows, status.held_rows, loop.alerts()) == (500, 0, [])
+    assert loop.rows().b.isna().sum() == 400
+
+
+def test_a_report_of_another_label_leaves_the_prediction_to_its_own(silo):
+    loop = Loop(silo, draw(200, 0))
+    predicted = loop.predict(draw(20, 1))
+
+    other = loop.report(predicted.assign(y=0.0), label_name="z")
+    own = loop.report(predicted, label_name="Y")
+
+    assert (other["joined"], other["mismatched"], own["joined"], own["mismatched"]) == (0, 20, 20, 0)
+    assert loop.client.get_retraining(loop.name).mismatched_outcomes == 20
 
 
 def test_an_absurd_input_and_the_added_columns_stay_out_of_a_users_training(silo):
