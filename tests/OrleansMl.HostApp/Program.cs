@@ -1,13 +1,20 @@
-// An application with its own silo, which the tests in OrleansMl.Cases.Tests/Hosts start in several cultures and time zones.
+// An application with its own silo, which the tests in OrleansMl.Cases.Tests/Hosts start in several cultures and time zones, or in several releases.
 using System.Globalization;
 using OrleansMl.Client.Typed;
 using OrleansMl.HostApp;
+using OrleansMl.HostApp.Releases;
 
 const string Model = "fares";
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
 builder.Logging.AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Information);
+if (builder.Configuration.GetValue<int?>("Release") is { } release)
+{
+    await Release.RunAsync(builder, release);
+    return;
+}
+
 builder.UseOrleans(silo =>
 {
     silo.UseLocalhostClustering(

@@ -22,7 +22,8 @@ internal sealed class HostApp : IAsyncDisposable
     private readonly string _locale;
 
     /// <param name="database">A connection string of PostgreSQL; null for SQLite.</param>
-    public HostApp(string culture, string zone, string? database = null)
+    /// <param name="release">The release of a shop that runs instead, in one cluster with all others on its database.</param>
+    public HostApp(string culture, string zone, string? database = null, int? release = null)
     {
         _locale = $"{culture} {zone}";
         Http = new() { BaseAddress = new($"http://127.0.0.1:{PostgresServer.FreePort()}") };
@@ -46,6 +47,7 @@ internal sealed class HostApp : IAsyncDisposable
             $"--GatewayPort={OrleansPort}",
             "--OrleansMl:Reports:Automatic=false",
             .. database is null ? (string[])[] : [$"--OrleansMl:ConnectionString={database}"],
+            .. release is null ? (string[])[] : [$"--Release={release}"],
         ];
         var start = CreateStartInfo(program, arguments, culture, zone);
         start.WorkingDirectory = _folder.FullName;
@@ -132,6 +134,13 @@ internal sealed class HostApp : IAsyncDisposable
             1e-5
         );
         return [.. trips.Select(trip => trip.Predicted)];
+    }
+
+    /// <summary>Lets a release of the shop leave its cluster.</summary>
+    public async Task StopAsync()
+    {
+        using var response = await Http.PostAsync("/stop", content: null, Token);
+        await _process.WaitForExitAsync(Token);
     }
 
     public async ValueTask DisposeAsync()
