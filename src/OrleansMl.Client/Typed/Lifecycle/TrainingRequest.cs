@@ -10,7 +10,7 @@ internal sealed record TrainingRequest
 
     public required string Dataset { get; init; }
 
-    /// <summary>The class's fingerprint, from <see cref="Fingerprints.OfClass"/>.</summary>
+    /// <summary>The class's fingerprint, from <see cref="Fingerprints.OfClass(Type)"/>.</summary>
     public required string RowClass { get; init; }
 
     public required DatasetImportOptions Import { get; init; }
