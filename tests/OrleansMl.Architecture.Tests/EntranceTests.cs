@@ -54,7 +54,11 @@ public sealed partial class EntranceTests
             "POST /datasets/{name}/sync",
         ],
         ["numbers in one spelling only"] = ["SvmLightTable"],
-        ["IDs, which are compared as they are"] = ["POST /models/{model}/recommend"],
+        ["IDs, which are compared as they are"] =
+        [
+            "POST /models/{model}/predictions/explain",
+            "POST /models/{model}/recommend",
+        ],
         ["the route of OverHttp"] = ["POST /v2/models/{model}/infer"],
         ["a class name, which LabelClasses finds in a Vocabulary"] =
         [

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Retraining;
 
 namespace OrleansMl.Client.Models;
@@ -12,11 +13,7 @@ public sealed partial class ModelsClient
         CancellationToken cancellationToken = default
     ) => Path(model).Add("retraining").GetAsync<RetrainingStatus>(cancellationToken);
 
-    /// <summary>Gets a period's cycles and held rows, and its loss and cost against the rule, the first version and a constant.</summary>
-    /// <param name="model">The model's name.</param>
-    /// <param name="since">The period's beginning.</param>
-    /// <param name="until">Its end, which is excluded; null for now.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <summary>Gets a period's cycles and held rows, and its loss and cost against the rule, the first version and a constant. <c>until</c> is excluded, and defaults to now.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public Task<RetrainingReport> GetRetrainingReportAsync(
         string model,
@@ -76,12 +73,19 @@ public sealed partial class ModelsClient
             .Add("retraining", "runs")
             .PostAsync<RetrainingStatus>(
                 GatewayContent.Json(
-                    new RetrainingRequest
-                    {
-                        CommandId = CommandId.New(_transport.Options.TimeProvider),
-                        Accept = accept,
-                    }
+                    new RetrainingRequest { CommandId = NewCommandId(), Accept = accept }
                 ),
                 cancellationToken
             );
+
+    /// <summary>Explains a stored prediction with the version and the inputs that it had. It needs the role backend.</summary>
+    /// <exception cref="OrleansMlException">The prediction is not stored, or the cluster rejected the call or did not respond.</exception>
+    public Task<PredictionExplanation> ExplainPredictionAsync(
+        string model,
+        StoredPredictionQuery query,
+        CancellationToken cancellationToken = default
+    ) =>
+        Path(model)
+            .Add("predictions", "explain")
+            .PostAsync<PredictionExplanation>(GatewayContent.Json(query), cancellationToken);
 }

@@ -122,7 +122,7 @@ public sealed partial class ModelsClient : IModelsClient
             .Add("aliases", alias)
             .With("expected", expected)
             .With("reason", reason)
-            .With("commandId", CommandId.New(_transport.Options.TimeProvider))
+            .With("commandId", NewCommandId())
             .DeleteAsync<ModelSnapshot>(cancellationToken);
 
     /// <summary>Sets whether a model's versions need approval before they are served, and who can approve them.</summary>
@@ -202,7 +202,13 @@ public sealed partial class ModelsClient : IModelsClient
     {
         options ??= new ModelImportOptions();
         if (path.StartsWith(HuggingFaceHub.Scheme, StringComparison.Ordinal))
-            return DownloadAndImportAsync();
+            return HubImport.RunAsync(
+                path,
+                options,
+                _transport,
+                ImportFolderAsync,
+                cancellationToken
+            );
 
         var upload = new ModelUploadContent(path, options, sent);
         var target = Path(model).Add("import");
@@ -214,7 +220,7 @@ public sealed partial class ModelsClient : IModelsClient
             .With("positiveClass", options.PositiveClass)
             .With("dataset", options.Dataset)
             .With("source", options.Source ?? new DirectoryInfo(path).Name)
-            .With("commandId", options.CommandId ?? CommandId.New(_transport.Options.TimeProvider));
+            .With("commandId", options.CommandId ?? NewCommandId());
         return _transport.SendAsync<ModelVersionSnapshot>(
             target.Call(HttpMethod.Post) with
             {
@@ -224,31 +230,8 @@ public sealed partial class ModelsClient : IModelsClient
             cancellationToken
         );
 
-        async Task<ModelVersionSnapshot> DownloadAndImportAsync()
-        {
-            using var hub = new HuggingFaceHub(path, options, _transport);
-            var folder = Directory.CreateTempSubdirectory("oml-model-").FullName;
-            try
-            {
-                var source = await hub.DownloadAsync(folder, cancellationToken)
-                    .ConfigureAwait(false);
-                return await ImportAsync(
-                        model,
-                        folder,
-                        options with
-                        {
-                            Source = options.Source ?? source,
-                        },
-                        sent,
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false);
-            }
-            finally
-            {
-                Directory.Delete(folder, recursive: true);
-            }
-        }
+        Task<ModelVersionSnapshot> ImportFolderAsync(string folder, ModelImportOptions named) =>
+            ImportAsync(model, folder, named, sent, cancellationToken);
     }
 
     /// <summary>Downloads a version's file. The target file is written atomically, after its SHA-256 is verified.</summary>
@@ -352,7 +335,7 @@ public sealed partial class ModelsClient : IModelsClient
                         Policy = policy,
                         Expected = expected,
                         Force = force,
-                        CommandId = CommandId.New(_transport.Options.TimeProvider),
+                        CommandId = NewCommandId(),
                     }
                 ),
                 cancellationToken

@@ -17,7 +17,7 @@ public interface IErasureGrain : IGrainWithStringKey
 
     /// <summary>Returns the receipt.</summary>
     /// <exception cref="NotFoundException">No such erasure.</exception>
-    [ClientAccess(Permission.Administer)]
+    [ClientAccess(Permission.Administer, Action = "erasure.read", Kind = "erasure")]
     [Alias("Get")]
     Task<ErasureReceipt> GetAsync(CancellationToken cancellationToken);
 }

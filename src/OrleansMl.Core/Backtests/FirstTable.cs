@@ -128,7 +128,8 @@ internal sealed class FirstTable
             _shards.Read(_exported, columns)
         )
             .Find(exportedAt, oldest)
-            .FindAll(each => !each.Row.IsLearned);
+            .Where(each => !each.Row.IsLearned)
+            .ToList();
 
     /// <summary>Streams all columns of <see cref="Rows"/>.</summary>
     public IEnumerable<DatasetBatch> Read() =>

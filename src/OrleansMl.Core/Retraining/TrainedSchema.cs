@@ -38,7 +38,7 @@ public sealed record TrainedSchema
     public string Identify(string column) => Renamed.GetValueOrDefault(column, column);
 
     /// <summary>Returns the present name of each earlier column that has got another.</summary>
-    public Dictionary<string, string> FindRenames(
+    public IReadOnlyDictionary<string, string> FindRenames(
         IEnumerable<string> earlier,
         IEnumerable<string> present
     ) =>

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
@@ -159,7 +160,7 @@ internal sealed class ColumnChanges(
                     ),
                 stop
             )
-            : [];
+            : ReadOnlyDictionary<string, string>.Empty;
         return await cycles.ChangeAsync(
             cycle,
             state => state with { Schema = state.Schema.Rename(found, NamesOf(table)) },

@@ -111,7 +111,7 @@ internal sealed class TablePlanner(
     private async Task<List<KeyedPrediction>> FindStoredAsync(
         Cycle cycle,
         TableCases source,
-        List<TableCase> cases,
+        IReadOnlyList<TableCase> cases,
         CancellationToken stop
     )
     {
@@ -162,20 +162,20 @@ internal sealed class TablePlanner(
 
         IEnumerable<(string Key, (string Id, long Row) Prediction, DateTimeOffset? Time)> Read()
         {
-            var time = earlier.Schema.FirstOrDefault(column =>
+            var date = earlier.Schema.FirstOrDefault(column =>
                 column.Name == dates?.Name && column.Kind is ColumnKind.Date
             );
             List<DatasetColumn> columns =
             [
-                .. new[] { keys, OutcomeColumns.Id, OutcomeColumns.Row, time }
+                .. new[] { keys, OutcomeColumns.Id, OutcomeColumns.Row, date }
                     .OfType<DatasetColumn>()
                     .DistinctBy(column => column.Name),
             ];
             foreach (var batch in reader.Read(earlier, columns.ConvertAll(each => each.Name), stop))
             {
-                var times = time is null
+                var times = date is null
                     ? null
-                    : batch.Columns[OutcomeColumns.IndexOf(columns, time.Name)];
+                    : batch.Columns[OutcomeColumns.IndexOf(columns, date.Name)];
                 foreach (var (row, prediction) in OutcomeColumns.Identify(batch, columns).Index())
                 {
                     if (TableCases.KeyAt(keys, batch.Columns[0], row) is { } text)

@@ -167,7 +167,7 @@ public sealed class RuleStartTests(CasesSilo silo) : TypedTest(silo)
                 }
             ));
         var model = app.Services.GetRequiredService<IPredictor<Visit, decimal>>();
-        var start = DateTime.UtcNow.AddDays(-1);
+        var start = TimeProvider.System.GetUtcNow().UtcDateTime.AddDays(-1);
         var visits = Draw(300, (i, random) =>
             new Visit(i, $"G{i % 250}", start.AddMinutes(i), i % 9, (i % 9 * 10) + random.Next(5))
         );

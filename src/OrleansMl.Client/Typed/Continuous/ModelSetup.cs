@@ -37,7 +37,7 @@ internal sealed partial class ModelSetup<TRow, TLabel>(
         await _training.EnsureAsync(
             scope =>
                 _first.TrainAsync(FirstTraining.Require(rows(scope)), served, cancellationToken),
-            // A rule that was removed cannot go on serving.
+            // A rule that was removed must stop serving.
             again: definition.Rule is null
                 && served is { Lineage.IsRule: true }
                 && served.RowClass == definition.RowClass,

@@ -91,7 +91,7 @@ public sealed partial class ColumnRenames
     /// <summary>Returns the new name of each renamed column.</summary>
     /// <param name="earlier">Rows with the <see cref="EarlierColumns"/>.</param>
     /// <param name="table">Rows with the <see cref="TableColumns"/>.</param>
-    public Dictionary<string, string> Find(
+    public IReadOnlyDictionary<string, string> Find(
         IEnumerable<DatasetBatch> earlier,
         IEnumerable<DatasetBatch> table
     )

@@ -28,8 +28,10 @@ public sealed record KnownRule
 
     /// <summary>Returns the probability of each class after the rule has predicted one. They sum to 1.</summary>
     /// <param name="classes">The classes that can occur besides those that have.</param>
-    public Dictionary<string, double> FindRates(string predicted, IEnumerable<string> classes) =>
-        RuleRates.Find(Counts, predicted, classes);
+    public IReadOnlyDictionary<string, double> FindRates(
+        string predicted,
+        IEnumerable<string> classes
+    ) => RuleRates.Find(Counts, predicted, classes);
 
     /// <summary>Returns the rule's prediction in the form of a model's; null if it is missing, or no number where one is needed.</summary>
     /// <param name="classes">The model's classes; null for a regression.</param>
@@ -64,8 +66,9 @@ public sealed record KnownRule
         IReadOnlyList<string>? classes
     )
     {
-        var counts = Counts.ToDictionary(each => each.Key, each =>
-            (IReadOnlyDictionary<string, double>)each.Value.ToDictionary()
+        var counts = Counts.ToDictionary(
+            each => each.Key,
+            each => (IReadOnlyDictionary<string, double>)each.Value.ToDictionary()
         );
         var known = new KnownRule { Counts = counts };
         var predictions = new PredictedValue?[outcomes.Count];

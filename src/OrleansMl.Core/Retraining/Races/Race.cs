@@ -54,7 +54,7 @@ public sealed class Race
 
     /// <summary>Returns the constant as it was known at some times, oldest first. The first stands for all earlier times.</summary>
     /// <param name="served">Any prediction of the model, for its spelling of the classes.</param>
-    public List<KnownConstant> FindConstants(DatasetManifest rows, PredictedValue served) =>
+    internal List<KnownConstant> FindConstants(DatasetManifest rows, PredictedValue served) =>
         State.Constants is []
             ? [KnownConstant.Of(_cycle.Champion, rows, served)]
             : [.. State.Constants];

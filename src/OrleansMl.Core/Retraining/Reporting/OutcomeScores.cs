@@ -12,7 +12,7 @@ public static class OutcomeScores
     /// <param name="outcomes">At least one, each with a label, in the order of their predictions.</param>
     /// <param name="rows">The dataset so far.</param>
     /// <param name="ofFirst">The first version's predictions, by the positions of the outcomes.</param>
-    public static List<OutcomeRow> Add(
+    public static IReadOnlyList<OutcomeRow> Add(
         Cycle cycle,
         IReadOnlyList<OutcomeRow> outcomes,
         DatasetManifest rows,

@@ -21,7 +21,7 @@ public sealed class PeriodOutcomes(DateTimeOffset since, DateTimeOffset until, s
     private readonly long _before = until.ToUnixTimeMilliseconds() * 1_000;
     private long _rows;
 
-    /// <summary>Returns the columns of a dataset that <see cref="Add"/> needs.</summary>
+    /// <summary>Returns the columns of a dataset that a report needs.</summary>
     public IReadOnlyList<DatasetColumn> SelectColumns(DatasetManifest dataset)
     {
         List<string> names = [OutcomeColumns.Time.Name, OutcomeColumns.Scores.Name];

@@ -55,8 +55,8 @@ public sealed class ChallengeRows(RetrainedTask task, IReadOnlyList<DatasetColum
                 .. from each in _predicted
                 let row = _all[each.Row]
                 where row.Rule is not null
-                let predicted = predictions.GetValueOrDefault(row.Rule)
-                    ?? (predictions[row.Rule] = rule.Predict(row.Rule, classes))
+                let predicted = predictions.GetValueOrDefault(row.Rule!)
+                    ?? (predictions[row.Rule!] = rule.Predict(row.Rule, classes))
                 where predicted is not null
                 select (each.Model, predicted, row.Truth, row.Weight),
             ],

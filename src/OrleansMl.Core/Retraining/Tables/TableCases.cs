@@ -46,7 +46,7 @@ public sealed class TableCases(
             : new(DatasetDates.ToDate(dates.Integers![row]));
 
     /// <summary>Returns the newest rows, oldest first, without holding the others.</summary>
-    public static List<TableRow> TakeNewest(IEnumerable<TableRow> rows, int limit)
+    public static IReadOnlyList<TableRow> TakeNewest(IEnumerable<TableRow> rows, int limit)
     {
         PriorityQueue<TableRow, (DateTimeOffset?, long)> newest = new();
         foreach (var row in rows)
@@ -110,7 +110,7 @@ public sealed class TableCases(
     /// <summary>Returns the cases, oldest first.</summary>
     /// <param name="exportedAt">When the table was imported. Its dates may be on any clock, so its end is taken to be this time.</param>
     /// <param name="oldest">Earlier predictions accept no outcomes.</param>
-    public List<TableCase> Find(DateTimeOffset exportedAt, DateTimeOffset oldest)
+    public IReadOnlyList<TableCase> Find(DateTimeOffset exportedAt, DateTimeOffset oldest)
     {
         if (exportedAt < oldest)
             return [];
