@@ -61,6 +61,8 @@ def test_negatives_that_arrive_a_period_late_are_waited_for(silo):
         status = loop.cycle()
 
         assert served_mean(loop) == pytest.approx(RATE, abs=0.03)
+        # The first tick becomes the horizon, which must exceed the time that a later cycle takes to start.
+        time.sleep(10 if tick == 1 else 0)
     young = loop.client.export_dataset(status.open_dataset)
     repeated = loop.cycle()
 

@@ -260,6 +260,9 @@ internal sealed class SqlQualityStore(Database database, IClusterUpgrade upgrade
                 QualityChange.OfPredictions(rows.Select(row => row.Prediction), windowSeconds),
                 mayPack: !isUpgrading
             );
+
+            // The open cases of a table change no sums, so nothing has sent their blocks.
+            await session.Sql.RunAsync();
         }
 
         return new bool[requests.Count];
