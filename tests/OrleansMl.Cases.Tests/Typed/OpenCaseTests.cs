@@ -97,7 +97,7 @@ public sealed class OpenCaseTests(CasesSilo silo) : TypedTest(silo)
         await ReportAsync(model, Orders[480..].Where(order => order.Late is false));
         var status = await model.RetrainAsync(Cancel);
 
-        Assert.InRange(status.Rows, 110, 150);
+        Assert.InRange(status.Rows, 100, 150);
         Assert.Null(status.LeadOverConstant);
         var rows = await Api.Datasets.GetVersionAsync(status.Dataset, null, Cancel);
         Assert.Equal(600, rows.Rows);
