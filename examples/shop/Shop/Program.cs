@@ -6,6 +6,7 @@ using Microsoft.EntityFrameworkCore;
 using Orleans.Serialization;
 using Orleans.Storage;
 using OrleansMl.Client.Typed;
+using OrleansMl.Client.Typed.Recommendations;
 using OrleansMl.Hosting;
 using Shop;
 

@@ -1,4 +1,3 @@
-using OrleansMl.Cases.Tests.Typed;
 using OrleansMl.Client.Typed;
 
 namespace OrleansMl.Cases.Tests.Applications;

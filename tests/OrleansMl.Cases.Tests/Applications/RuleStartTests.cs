@@ -31,14 +31,19 @@ public sealed class RuleStartTests(CasesSilo silo) : TypedTest(silo)
 
         // No parcel is fragile at first.
         var model = ModelOf(other);
-        var early = Parcels(0, 400, parcel => parcel.Km > 500, fragile: 0);
+        var early = Parcels(0, 1_000, parcel => parcel.Km > 500, fragile: 0);
         var predictions = await ServeAsync(model, early);
         Assert.Equal(early.Select(Heavy.Rule!), predictions.Select(each => each.Value));
         var status = await model.RetrainAsync(Cancel);
-        Assert.Equal((400, 0), (status.Rows, status.HeldRows));
+        Assert.Equal((1_000, 0), (status.Rows, status.HeldRows));
         Assert.True(status.Champion == 2, status.Summary);
 
-        var later = Parcels(400, 800, parcel => parcel.Km > 500 || parcel.Fragile, fragile: 0.05);
+        var later = Parcels(
+            1_000,
+            2_000,
+            parcel => parcel.Km > 500 || parcel.Fragile,
+            fragile: 0.05
+        );
         predictions = await ServeAsync(ModelOf(one), later);
         Assert.All(predictions, each => Assert.Equal(PredictionSource.Model, each.Source));
         status = await model.RetrainAsync(Cancel);

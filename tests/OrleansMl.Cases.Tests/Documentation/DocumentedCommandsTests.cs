@@ -10,6 +10,9 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
     private const string Readme = "README.md";
     private const string SpamTutorial = "docs/tutorials/spam-filter.md";
 
+    // Its commands go to the example's application, not to a silo.
+    private const string ShopTutorial = "docs/tutorials/shop.md";
+
     private static readonly string[] PagesWithOml =
     [
         "docs/concepts/background-tasks.md",
@@ -113,7 +116,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         );
 
     private static bool Calls(ManualBlock? block, string word) =>
-        block is { IsShell: true, IsOnPythonPage: false, UsesPhotos: false }
+        block is { IsShell: true, IsOnPythonPage: false, UsesPhotos: false, Page: not ShopTutorial }
         && (block.Has(word) || (word == Oml && block.Has(Certs)))
         && !UnrunBlocks.Lists(block);
 

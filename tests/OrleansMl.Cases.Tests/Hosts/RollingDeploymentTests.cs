@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
-using OrleansMl.Cases.Tests.Typed;
+using OrleansMl.Cases.Tests.Applications;
 using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Cases.Tests.Hosts;

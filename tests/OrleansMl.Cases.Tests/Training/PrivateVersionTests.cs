@@ -181,7 +181,9 @@ public sealed partial class PrivateVersionTests(CasesSilo silo)
         var files = await UnpackAsync(bundle);
         var manifest = JsonNode.Parse(files["bundle.json"])!;
         var (onnx, weights) = (files[$"{record["onnx"]}"], files[$"{record["weights"]}"]);
-        var golden = GoldenSample.Parse(files[$"{record["golden"]}"]);
+        var golden = GoldenSample.Parse(
+            await silo.Http.GetByteArrayAsync($"api/v1/artifacts/{record["golden"]}", Token)
+        );
 
         List<string> decoded =
         [
@@ -200,7 +202,7 @@ public sealed partial class PrivateVersionTests(CasesSilo silo)
         Assert.All(secrets, secret => Assert.DoesNotContain(secret, string.Concat(decoded)));
 
         // Any other file would be a drift reference or a report.
-        Assert.Equal(4, files.Count);
+        Assert.Equal(3, files.Count);
 
         var path = silo.Scratch($"{name}.safetensors");
         await File.WriteAllBytesAsync(path, weights, Token);

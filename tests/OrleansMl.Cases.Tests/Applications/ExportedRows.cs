@@ -1,7 +1,7 @@
 using OrleansMl.Client;
 using OrleansMl.Contracts.Datasets;
 
-namespace OrleansMl.Cases.Tests.Typed;
+namespace OrleansMl.Cases.Tests.Applications;
 
 internal static class ExportedRows
 {

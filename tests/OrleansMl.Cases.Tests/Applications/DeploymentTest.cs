@@ -1,8 +1,9 @@
 using System.Linq.Expressions;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Cases.Tests.Typed;
 using OrleansMl.Client.Typed;
 
-namespace OrleansMl.Cases.Tests.Typed;
+namespace OrleansMl.Cases.Tests.Applications;
 
 /// <summary>Deploys releases of an application whose classes describe the same parcels.</summary>
 public abstract class DeploymentTest(CasesSilo silo) : TypedTest(silo)

@@ -1,10 +1,11 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using OrleansMl.Cases.Tests.Typed;
 using OrleansMl.Client.Typed;
 using OrleansMl.Contracts.Serving.Retraining;
 
-namespace OrleansMl.Cases.Tests.Typed;
+namespace OrleansMl.Cases.Tests.Applications;
 
 /// <summary>A model moves from staging to production. Staging is purged after the export, so production can use nothing of it.</summary>
 public sealed class StagingTests(CasesSilo silo) : TypedTest(silo)

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Cases.Tests.Typed;
 using OrleansMl.Client;
 using OrleansMl.Client.Typed;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 
-namespace OrleansMl.Cases.Tests.Typed;
+namespace OrleansMl.Cases.Tests.Applications;
 
 public sealed class PeriodReportTests(CasesSilo silo) : TypedTest(silo)
 {

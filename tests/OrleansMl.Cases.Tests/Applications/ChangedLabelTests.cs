@@ -1,6 +1,6 @@
 using OrleansMl.Client.Typed;
 
-namespace OrleansMl.Cases.Tests.Typed;
+namespace OrleansMl.Cases.Tests.Applications;
 
 public sealed class ChangedLabelTests(CasesSilo silo) : DeploymentTest(silo)
 {

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Cases.Tests.Typed;
 using OrleansMl.Client.Typed;
 
-namespace OrleansMl.Cases.Tests.Typed;
+namespace OrleansMl.Cases.Tests.Applications;
 
 /// <summary>Properties that an application sets once it knows the outcome.</summary>
 public sealed class LeakedInputTests(CasesSilo silo) : TypedTest(silo)
