@@ -14,6 +14,7 @@ public sealed partial class ExampleShopTests
         await RunInCopyAsync("");
 
         var month = await RunShopAsync(commands[0], commands[1..4]);
+        Assert.Contains("The model beats the rule", month);
         Assert.Contains("The model has 1400 rows", month);
         Assert.Contains("The rule predicted 0 of 350", month);
         Assert.Contains("\"contributions\":[{", month);

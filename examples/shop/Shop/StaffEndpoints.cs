@@ -30,7 +30,7 @@ public static class StaffEndpoints
                     LateOrders.Options,
                     new() { Delay = TimeSpan.FromDays(1), Start = SampleOrders.Opening }
                 );
-                return result.Verdict;
+                return $"{result.Verdict}\n";
             }
         );
 
