@@ -1,8 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using OrleansMl.Cases.Tests.Typed;
 using OrleansMl.Client.Typed;
 
-namespace OrleansMl.Cases.Tests.Typed;
+namespace OrleansMl.Cases.Tests.Applications;
 
 /// <summary>Orders that are open when their model is trained.</summary>
 public sealed class OpenCaseTests(CasesSilo silo) : TypedTest(silo)
