@@ -45,7 +45,9 @@ public abstract class DeploymentTest(CasesSilo silo) : TypedTest(silo)
     }
 
     /// <summary>Returns the rows of a model's dataset that are outcomes.</summary>
-    protected async Task<List<Dictionary<string, string>>> ReadOutcomesAsync(string model) =>
+    private protected async Task<List<Dictionary<string, string>>> ReadOutcomesAsync(
+        string model
+    ) =>
         (await ExportedRows.ReadAsync(Api, $"{model}-outcomes")).FindAll(row =>
             row["prediction_id"] != ""
         );
