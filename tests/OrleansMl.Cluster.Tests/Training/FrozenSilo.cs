@@ -114,10 +114,12 @@ internal sealed class FrozenSilo(ClusterFixture cluster, ITestOutputHelper outpu
         Assert.NotEmpty(points);
         Assert.DoesNotContain(points, point => point.Step == poisoned.Step);
         // The run's own attempt may have registered its version meanwhile, never a second one.
+        var registered = await VersionsAsync(cancellationToken);
+        var last = (await grain.GetAsync(cancellationToken))!;
         Assert.InRange(
-            await VersionsAsync(cancellationToken),
+            registered,
             versions,
-            versions + (after.EndedAt is null || before.EndedAt is not null ? 0 : 1)
+            versions + (last.EndedAt is null || before.EndedAt is not null ? 0 : 1)
         );
         await host.StopAsync(cancellationToken);
     }
