@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -12,6 +13,7 @@ using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Retraining.Rules;
@@ -71,7 +73,14 @@ internal sealed class RetrainingSwitch(
         var flow = FlowOf(model);
         var existing = await flow.GetAsync(cancellationToken)
             ?? await flow.SetAsync(RetrainingFlow.Write(model), by, expected: 0, cancellationToken);
-        var next = policy with { Keep = [.. policy.Keep.Union(task.Weights)], IsStopped = false };
+        var next = policy with
+        {
+            Keep = [.. policy.Keep.Union(task.Weights)],
+            CandidateInputs = policy.CandidateInputs is { } candidates
+                ? await WithoutDroppedAsync(candidates, training, state, cancellationToken)
+                : null,
+            IsStopped = false,
+        };
 
         // A silo of the previous release would reject the requests that have these columns.
         if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
@@ -176,6 +185,27 @@ internal sealed class RetrainingSwitch(
                 ),
                 _ => state with { Accepts = true, AcceptedBy = command },
             };
+    }
+
+    // An application lists all its properties, including those that its dataset drops as personal data.
+    private async Task<string[]> WithoutDroppedAsync(
+        IReadOnlyList<string> columns,
+        RetrainedTask training,
+        RetrainingState state,
+        CancellationToken cancellationToken
+    )
+    {
+        var name = training.Config.Dataset.Name;
+        if (name == RetrainingNames.Dataset(training.Version.Id.Name) && state.Config is not "")
+            name = TrainingConfigParser.Parse(state.Config).Dataset.Name;
+
+        var dataset = await grains.GetGrain<IDatasetGrain>(name).GetAsync(cancellationToken);
+        return
+        [
+            .. columns.Where(column =>
+                dataset?.PersonalColumns?.GetValueOrDefault(column) is not PersonalDataAction.Drop
+            ),
+        ];
     }
 
     private static void RequireNone(IEnumerable<string> problems)

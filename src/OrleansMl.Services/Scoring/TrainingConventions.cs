@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
@@ -16,7 +17,8 @@ public sealed class TrainingConventions(
     IModelSource models,
     IGrainFactory grains,
     IProjects projects,
-    ILocalArtifacts? artifacts = null
+    ILocalArtifacts? artifacts = null,
+    IOutcomeRowStore? loops = null
 ) : ITrainingConventions
 {
     /// <inheritdoc/>
@@ -25,12 +27,7 @@ public sealed class TrainingConventions(
         CancellationToken cancellationToken
     )
     {
-        var training = await TrainingDatasets.DescribeAsync(
-            grains,
-            artifacts,
-            version,
-            cancellationToken
-        );
+        var training = await FindImportAsync(version, cancellationToken);
         var columns = InputProtection.FindColumns(version.Signature, training);
         if (columns.Count == 0)
             return null;
@@ -70,5 +67,39 @@ public sealed class TrainingConventions(
             { } training
         )
             RecordedUnits.RequireSame(scored, training, columns);
+    }
+
+    /// <summary>Describes a version's rows with the protection that the user's import gave them.</summary>
+    private async Task<DatasetManifest?> FindImportAsync(
+        ModelVersionSnapshot version,
+        CancellationToken cancellationToken
+    )
+    {
+        // A rule has no rows, but its requests join those of the application's dataset.
+        if (version.Lineage is { IsRule: true, Dataset: null, Bundle: null, Config: { } rule })
+            return await TrainingDatasets.DescribeLatestAsync(grains, rule, cancellationToken);
+
+        var rows = await TrainingDatasets.DescribeAsync(
+            grains,
+            artifacts,
+            version,
+            cancellationToken
+        );
+        var model = version.Id.Name;
+        if (
+            loops is null
+            || rows?.Id.Name != RetrainingNames.Dataset(model)
+            || await loops.GetStateAsync(model, cancellationToken) is not { Config: [_, ..] config }
+        )
+            return rows;
+
+        // Pseudonyms show in the values of the outcomes, but redaction does not.
+        var table = await TrainingDatasets.DescribeLatestAsync(grains, config, cancellationToken);
+        return rows with
+        {
+            PersonalData = table
+                ?.PersonalData?.Where(column => column.Action is PersonalDataAction.Redact)
+                .ToList(),
+        };
     }
 }

@@ -4,6 +4,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Scoring;
@@ -25,6 +26,16 @@ public static class TrainingDatasets
         var snapshot = await models.FindVersionAsync(version, cancellationToken);
         return await DescribeAsync(grains, artifacts, snapshot, cancellationToken);
     }
+
+    /// <summary>Returns the description of the latest version of the dataset that a configuration names; null if it has none.</summary>
+    internal static Task<DatasetManifest?> DescribeLatestAsync(
+        IGrainFactory grains,
+        string config,
+        CancellationToken cancellationToken
+    ) =>
+        grains
+            .GetGrain<IDatasetGrain>(TrainingConfigParser.Parse(config).Dataset.Name)
+            .DescribeVersionAsync(version: null, cancellationToken);
 
     internal static async Task<DatasetManifest?> DescribeAsync(
         IGrainFactory grains,

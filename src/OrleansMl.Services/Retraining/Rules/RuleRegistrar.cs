@@ -1,9 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Rules;
@@ -143,12 +145,23 @@ internal sealed class RuleRegistrar(
         CancellationToken cancellationToken
     )
     {
+        var dataset = await grains
+            .GetGrain<IDatasetGrain>(config.Dataset.Name)
+            .GetAsync(cancellationToken);
+        var personal = PersonalDataPlan.Of(new(), dataset?.PersonalColumns);
         var table = EmptyTable.Of(
             config.Dataset.Name,
             [
                 .. request
-                    .Columns.OrderBy(each => each.Key, StringComparer.Ordinal)
-                    .Select(each => new DatasetColumn { Name = each.Key, Kind = each.Value }),
+                    .Columns.Where(each =>
+                        personal.ActionOf(each.Key) is not PersonalDataAction.Drop
+                    )
+                    .OrderBy(each => each.Key, StringComparer.Ordinal)
+                    .Select(each => new DatasetColumn
+                    {
+                        Name = each.Key,
+                        Kind = personal.Protects(each.Key) ? ColumnKind.Text : each.Value,
+                    }),
             ]
         );
         List<DatasetColumn> columns = [.. table.Schema];
