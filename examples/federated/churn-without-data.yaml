@@ -1,7 +1,6 @@
 # From a list of features to a promoted version, without any central rows (docs/guides/federated/evaluation.md).
 name: churn-phones
 cohort: { size: 100 }
-secure: { enabled: true }
 
 # The first round counts the devices' values in these ranges, from which the model gets its scaling.
 model:

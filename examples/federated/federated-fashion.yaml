@@ -1,4 +1,4 @@
-# Devices train on images that never leave them; the server averages their updates (FedAvg). Real devices need only
+# Devices train on their own images; the server averages their updates (FedAvg). Real devices need only
 # this file. To simulate devices: oml federated-job simulate examples/federated/simulate-fashion.yaml
 name: fashion-phones
 model: { start: fashion-start, register_as: fashion-phones }

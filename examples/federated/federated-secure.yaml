@@ -1,5 +1,5 @@
-# Secure aggregation: the server sees only the sum of the updates (docs/guides/federated/security.md). To try it without devices, use this file as
-# the job of a simulation such as examples/federated/simulate-fashion.yaml.
+# Secure aggregation is the default (docs/guides/federated/security.md). These settings halve its uploads. To try them without devices, use this
+# file as the job of a simulation such as examples/federated/simulate-fashion.yaml.
 name: fashion-secret
 model: { start: fashion-start, register_as: fashion-phones }
 

@@ -102,7 +102,7 @@ public sealed class Device : IDisposable
     }
 
     /// <summary>
-    /// The training examples, which never leave the device; see <see cref="Example"/>. They are read by index, so the collection may load
+    /// The training examples, of which the device sends only an update; see <see cref="Example"/>. They are read by index, so the collection may load
     /// them lazily. To change them during a round, assign a new collection; the next round uses it. Examples that do not fit the
     /// model are skipped, and counted in <see cref="RoundOutcome.Skipped"/>.
     /// </summary>

@@ -10,6 +10,7 @@ from torch import nn
 
 CLASSES = ["low", "middle", "high"]
 TARGET = [{"name": "label", "type": "category", "classes": CLASSES}]
+UNMASKED = {"secure": {"enabled": False}}
 
 
 class Convolutional(nn.Module):
@@ -57,10 +58,10 @@ def snapshot(silo, job):
 
 
 def submit(silo, key, job, devices, rounds, **sections):
-    """Starts a job whose every round needs all devices, and waits for its training graph."""
+    """Starts a job whose every round needs all devices, and waits for its training graph. Masks need `secure`."""
     cohort = {"size": devices, "quorum": devices, "overprovision": 1}
     with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
-        json.dump({"name": job, "cohort": cohort, "stop": {"rounds": rounds}} | sections, file)
+        json.dump({"name": job, "cohort": cohort, "stop": {"rounds": rounds}} | UNMASKED | sections, file)
         file.flush()
         silo.oml("federated-job", "create", file.name, key=key)
     until(lambda: snapshot(silo, job).get("graph"), "the training graph")

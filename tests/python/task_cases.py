@@ -140,10 +140,8 @@ save_graph(
 for job in ("weights", "undefined", "prices"):
     model = {"start": "linear", "register_as": job, "output_features": features("number", "y")}
     cohort = {"size": 3 if job == "undefined" else 2, "quorum": 2, "overprovision": 1, "deadline_seconds": 20}
-    write(
-        f"{job}.yaml",
-        {"name": job, "model": model, "cohort": cohort, "evaluation": {"devices_every": 1}, "stop": {"rounds": 1}},
-    )
+    metrics = {"evaluation": {"devices_every": 1}, "secure": {"enabled": False}}
+    write(f"{job}.yaml", {"name": job, "model": model, "cohort": cohort, "stop": {"rounds": 1}} | metrics)
 
 fares = zip(rng.choice(list(PRICES), 300), rng.choice(["yes", "no", ""], 300))
 write_csv(
@@ -166,6 +164,7 @@ write(
         "model": {"start": "fares", "register_as": "spelling"},
         "cohort": {"size": 2, "quorum": 2},
         "work": {"steps": 1, "learning_rate": 1e-6},
+        "secure": {"enabled": False},
         "stop": {"rounds": 1},
     },
 )

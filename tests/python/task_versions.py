@@ -289,6 +289,7 @@ def federated_job(name, start):
         "model": {"start": start, "register_as": name},
         "cohort": {"size": 2, "quorum": 2, "overprovision": 1},
         "work": {"steps": 1, "learning_rate": 0.01},
+        "secure": {"enabled": False},
         "stop": {"rounds": 1},
     }
 

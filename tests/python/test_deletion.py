@@ -63,7 +63,7 @@ def create_everything(silo):
     send(silo, "PUT", f"topics/{name}", {})
     send(silo, "POST", f"topics/{name}/events", {"events": [{"id": "e1", "data": 1}]})
     send(silo, "PUT", f"models/{name}/serving", {"policy": {"traffic": {"split": [{"version": "1", "weight": 1}]}}})
-    federated = {"name": name, "model": {"start": f"{name}@1"}, "cohort": {"size": 2}, "stop": {"rounds": 1}}
+    federated = {"name": name, "model": {"start": f"{name}@1"}, "cohort": {"size": 3}, "stop": {"rounds": 1}}
     send(silo, "POST", "federated/jobs", federated)
     experiment = send(silo, "POST", f"{MLFLOW}/experiments/create", {"name": "doomed.My/tries"})
     send(silo, "POST", f"{MLFLOW}/runs/create", experiment)

@@ -122,6 +122,7 @@ def test_own_silos_drop_lost_state_and_pause_a_private_job_without_a_restart(dat
         "model": {"start": "start", "register_as": "private", "graph": False},
         "cohort": {"size": 3, "quorum": 3, "deadline_seconds": 600},
         "privacy": {"type": "central", "epsilon": 100, "noise": 8, "clip": 0.5},
+        "secure": {"enabled": False},
         "stop": {"rounds": 5},
     }
     api.require("POST", "federated/jobs", json.dumps(job).encode(), content_type="application/yaml")

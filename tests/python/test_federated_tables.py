@@ -15,7 +15,7 @@ import safetensors.numpy
 from bench_federated.jobs import Subject, declare
 from bench_federated.tables import pick
 from conformance.drivers import Driver, command_of
-from federated_jobs import enrolment_token, snapshot
+from federated_jobs import UNMASKED, enrolment_token, snapshot
 from scipy import linalg, optimize, stats
 from script_tasks import until
 
@@ -207,8 +207,8 @@ def test_a_masked_job_has_the_plain_jobs_model_and_survives_one_absurd_value(sil
     parts, test = [habits(seed) for seed in range(4)], habits(9, 1000)
     parts[0].loc[0, ["x", "opened"]] = 86_400_000, False
 
-    plain = Phones(silo, tmp_path, "plain", parts, 4).run(4)
-    masked = Phones(silo, tmp_path, "masked", parts, 4, secure={"enabled": True}).run(4)
+    plain = Phones(silo, tmp_path, "plain", parts, 4, **UNMASKED).run(4)
+    masked = Phones(silo, tmp_path, "masked", parts, 4).run(4)
 
     assert plain.accuracy(test) > 0.8
     np.testing.assert_allclose(masked.probabilities(test), plain.probabilities(test), atol=0.002)
@@ -216,7 +216,7 @@ def test_a_masked_job_has_the_plain_jobs_model_and_survives_one_absurd_value(sil
 
 
 def test_a_long_job_follows_a_reversed_habit(silo, tmp_path):
-    phones = Phones(silo, tmp_path, "drift", [habits(seed) for seed in range(4)], 24).run(16)
+    phones = Phones(silo, tmp_path, "drift", [habits(seed) for seed in range(4)], 24, **UNMASKED).run(16)
 
     phones.give([habits(seed, slope=-3) for seed in range(4)])
 
@@ -242,13 +242,12 @@ def test_a_cohorts_sum_does_not_give_away_the_only_row_of_a_category(silo, tmp_p
 
 
 @pytest.mark.parametrize("three_silos", [{}], indirect=True)
-def test_four_sdks_finish_a_masked_job_together_through_a_killed_silo(three_silos, tmp_path, request):
+def test_four_sdks_finish_a_default_job_together_through_a_killed_silo(three_silos, tmp_path, request):
     victim, silo, _ = three_silos
     parts, test = [habits(seed) for seed in range(4)], habits(9, 200)
-    secure = {"enabled": True}
-    reference = Phones(silo, tmp_path, "reference", parts, 3, secure=secure).run(3)
+    reference = Phones(silo, tmp_path, "reference", parts, 3).run(3)
 
-    create(victim, tmp_path, "mixed.feed", 4, 3, secure=secure)
+    create(victim, tmp_path, "mixed.feed", 4, 3)
     drivers = [Driver(command_of(sdk)) for sdk in ("dotnet", "kotlin", "python", "typescript")]
     options = {"urls": [each.url for each in three_silos], "enrolmentToken": enrolment_token(silo, "mixed")}
     for index, (driver, part) in enumerate(zip(drivers, reversed(parts), strict=True)):

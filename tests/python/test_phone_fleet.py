@@ -141,7 +141,6 @@ def run_job(silo, phones, folder, name, flip=False, **sections):
         "name": name,
         "model": {"start": CHAMPION, "register_as": "push"},
         "cohort": {"size": len(phones), "quorum": len(phones), "overprovision": 1, "deadline_seconds": 300},
-        "secure": {"enabled": True},
         "work": {"epochs": 5, "batch": 20, "learning_rate": 0.1, "max_examples": 60},
         "evaluation": {"source": "devices", "every": 2},
         "stop": {"rounds": 2},

@@ -116,6 +116,7 @@ def test_both_example_apps_train_on_raw_rows_and_predict_as_the_cluster_does(sil
         "model": {"config": json.dumps(training), "graph": True},
         # The cluster would spread out the check-ins if the devices of other tests were eligible too.
         "cohort": {"labels": {"test": [name]}, "size": 2, "quorum": 2, "overprovision": 1},
+        "secure": {"enabled": False},
         "stop": {"rounds": 2},
     }
     status, response = silo.http("POST", "/api/v1/federated/jobs", job)

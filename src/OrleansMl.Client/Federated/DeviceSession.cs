@@ -7,7 +7,7 @@ namespace OrleansMl.Client.Federated;
 
 /// <summary>
 /// A device that takes part in federated training. The session requests work, calls your delegate to train, and sends the weight update.
-/// The training examples never leave the device. A device session is not thread-safe.
+/// It sends no examples, but an update without secure aggregation can reveal them. A device session is not thread-safe.
 /// </summary>
 /// <example>
 /// <code>

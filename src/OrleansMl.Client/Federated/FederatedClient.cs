@@ -72,6 +72,16 @@ public sealed class FederatedClient : IFederatedClient
             .PostAsync<FederatedJobSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
+    /// <summary>Starts a job for the devices of a local simulation.</summary>
+    internal Task<FederatedJobSnapshot> SubmitSimulatedAsync(
+        string document,
+        CancellationToken cancellationToken
+    ) =>
+        _transport
+            .At(Root)
+            .With("simulated", "true")
+            .PostAsync<FederatedJobSnapshot>(GatewayContent.Yaml(document), cancellationToken);
+
     /// <summary>
     /// Submits a job together with a task that simulates its devices on the cluster's compute slots. Follow or cancel the task with
     /// <see cref="OrleansMlClient.Work"/>. Repeating the request returns the same task, and resumes it if it failed or was cancelled.

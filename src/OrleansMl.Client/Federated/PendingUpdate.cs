@@ -12,8 +12,6 @@ internal sealed class PendingUpdate
 
     public long Examples { get; init; }
 
-    public int Steps { get; init; }
-
     /// <summary>The <see cref="DeviceMemory"/> entries to write once the update is accepted.</summary>
     public required Dictionary<string, byte[]> State { get; init; }
 

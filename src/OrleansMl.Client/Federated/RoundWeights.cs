@@ -150,7 +150,6 @@ internal sealed class RoundWeights(
             Task = response,
             Model = model,
             Examples = told.Examples,
-            Steps = told.Steps,
             File = file,
             Unmasked = unmasked,
             State = state,

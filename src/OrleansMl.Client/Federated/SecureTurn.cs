@@ -92,7 +92,7 @@ internal sealed class SecureTurn(
             quantizer,
             SharedNoise.Levels(_plan.Privacy, quantizer, values.Length)
         );
-        return MaskedUpdate.Write(ring, quantizer.RingBits, update.Steps);
+        return MaskedUpdate.Write(ring, quantizer.RingBits);
     }
 
     private async Task RespondAsync(

@@ -39,7 +39,7 @@ internal static class FederatedForms
         return new("Start a federated job", "Start the job", Parent)
         {
             Description =
-                "Devices train the model on data that never leaves them, and the cluster combines their updates in rounds.",
+                "Devices train the model on their own data and mask their updates. The cluster sees only each round's sum.",
             Fields =
             [
                 new(Document, "Job definition (YAML)", FormFieldKind.Yaml)

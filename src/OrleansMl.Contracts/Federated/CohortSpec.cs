@@ -52,7 +52,7 @@ public sealed record CohortSpec
     [Id(4)]
     [Key(
         "Admits extra devices to a round in case some drop out. For example, with 1.3, a round that aims for 100 updates admits 130 devices.",
-        Unset = "1.3; 1 with 'poisson', and with 'sample' in a job with 'secure' or 'privacy'"
+        Unset = "1.3; 1 with 'poisson', and with 'sample' in a job with 'privacy' or 'secure.ring_bits'"
     )]
     [Range(1, 100)]
     public double Overprovision { get; init; } = 1.3;

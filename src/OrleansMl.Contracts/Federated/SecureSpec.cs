@@ -32,26 +32,36 @@ public sealed record SecureSpec
     [Id(2)]
     [Key(
         "The integer width used to sum masked updates: 32 or 64 bits. Sums are computed modulo 2^32 or 2^64, respectively.",
-        Unset = "32, or 64 if the sum needs it"
+        Unset = "64; with 'privacy', 'levels' or 'value_range', 32 if the sum fits"
     )]
     [Range(32, 64)]
     public int RingBits { get; init; } = 32;
 
     /// <summary>The number of quantization levels per value.</summary>
     [Id(3)]
-    [Key("Each element of an update is quantized to this many levels.")]
+    [Key(
+        "Each element of an update is quantized to this many levels.",
+        Unset = "up to 2^30; 65,536 with 'privacy', 'ring_bits' or 'value_range'"
+    )]
     [Range(4, 1 << 24)]
     public int Levels { get; init; } = 65_536;
 
     /// <summary>Each element of an update is clipped to plus or minus this value.</summary>
     [Id(4)]
-    [Key("Each element of an update is clipped to plus or minus this value.")]
+    [Key(
+        "Each element of an update is clipped to plus or minus this value.",
+        Unset = "2,048 times the learning rate, within 1 to 1,024, or privacy.clip; 1 with 'ring_bits' or 'levels'"
+    )]
     [Range(0, 1_000_000, Above = true)]
     public double ValueRange { get; init; } = 1;
 
     /// <summary>The maximum duration of a protocol step.</summary>
     [Id(5)]
-    [Key("The time limit for each step of the secure aggregation protocol.", Name = "step_seconds")]
+    [Key(
+        "The time limit for each step of the secure aggregation protocol.",
+        Name = "step_seconds",
+        Unset = "a tenth of cohort.deadline_seconds"
+    )]
     [Range(1, 2_592_000)]
     public TimeSpan StepTime { get; init; } = TimeSpan.FromMinutes(1);
 

@@ -34,6 +34,11 @@ internal static class FederatedJobEndpoints
             .ChecksProject()
             .Audited("federated.submit", Kind)
             .WithSummary("Submit a federated job")
+            .TakesQuery(
+                "simulated",
+                "If true, a job without a 'secure' section masks no updates, and admits only devices with the label oml.simulated=true.",
+                JsonSchemaType.Boolean
+            )
             .Accepts<string>("application/json", DocumentText.Types)
             .Produces<FederatedJobSnapshot>(StatusCodes.Status202Accepted);
         jobs.MapPut("/{job}", ChangeAsync)
@@ -129,7 +134,8 @@ internal static class FederatedJobEndpoints
             await ReadAuthorizedAsync(context),
             model => Caller.RequireModel(context, model),
             Caller.Name(context),
-            context.RequestAborted
+            context.RequestAborted,
+            isSimulated: QueryReading.Flag(context.Request, "simulated")
         );
         AuditTrail.AddDetail(
             context,

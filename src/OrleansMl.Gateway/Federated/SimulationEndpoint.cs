@@ -142,8 +142,13 @@ internal sealed class SimulationEndpoint(
                 known: null,
                 model => Caller.RequireModel(context, model),
                 Caller.Name(context),
-                context.RequestAborted
+                context.RequestAborted,
+                isSimulated: true
             );
+        labels = new(
+            SimulatedDevices.LabelsFor(job.Cohort, labels).ToDictionary(StringComparer.Ordinal),
+            StringComparer.Ordinal
+        );
         if (job.Secure?.Mode is SecureMode.Active)
             throw RequestException.Invalid(
                 "secure.mode: 'active' needs devices with certified keys, which simulated devices lack."
@@ -206,7 +211,8 @@ internal sealed class SimulationEndpoint(
             definition,
             model => Caller.RequireModel(context, model),
             Caller.Name(context),
-            context.RequestAborted
+            context.RequestAborted,
+            isSimulated: true
         );
         return job.Phase is FederatedJobPhase.Cancelled
             ? await context

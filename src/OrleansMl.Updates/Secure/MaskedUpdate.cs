@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Globalization;
 using Microsoft.Win32.SafeHandles;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
@@ -8,12 +7,14 @@ using static System.FormattableString;
 namespace OrleansMl.Updates.Secure;
 
 /// <summary>
-/// A masked update as sent by a device: safetensors with one I32 or I64 array, <c>ring</c>, and no training metadata except <c>steps</c>. Its
-/// values cannot be read, only summed.
+/// A masked update as sent by a device: safetensors with one I32 or I64 array, <c>ring</c>, and no training metadata. Its values cannot be
+/// read, only summed.
 /// </summary>
 public sealed class MaskedUpdate : IDisposable
 {
     private const string Ring = "ring";
+
+    // Apps with an SDK of 0.8.0 or earlier send this key. It is ignored.
     private const string StepsKey = "steps";
 
     // Enough for one array entry and one number.
@@ -40,19 +41,9 @@ public sealed class MaskedUpdate : IDisposable
         var metadata = source.Header.Metadata;
         if (metadata.Keys.FirstOrDefault(static key => key != StepsKey) is { } said)
             throw new InvalidDataException(
-                $"The update has the metadata key '{said}', but only '{StepsKey}' is allowed. With secure aggregation, the server must not see an individual device's metadata."
-            );
-        Steps =
-            !metadata.TryGetValue(StepsKey, out var text) ? 0
-            : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var steps)
-                ? steps
-            : throw new InvalidDataException(
-                $"The update's '{StepsKey}' is '{text}'; expected an integer."
+                $"The update has the metadata key '{said}'. With secure aggregation, the server must not see an individual device's metadata."
             );
     }
-
-    /// <summary>The number of optimizer steps that the device took, or 0 if unreported.</summary>
-    public int Steps { get; }
 
     /// <summary>Returns the number of ring elements per update: the encoded values plus one for the weight.</summary>
     /// <param name="layout">The shared tensors.</param>
@@ -69,17 +60,11 @@ public sealed class MaskedUpdate : IDisposable
     /// <summary>Writes the file that a device sends.</summary>
     /// <param name="ring">The result of <see cref="SecureClient.Mask"/>.</param>
     /// <param name="ringBits">32 or 64.</param>
-    /// <param name="steps">See <see cref="Steps"/>.</param>
-    public static byte[] Write(ReadOnlySpan<byte> ring, int ringBits, int steps)
+    public static byte[] Write(ReadOnlySpan<byte> ring, int ringBits)
     {
         var builder = new SafetensorsBuilder();
         ring.CopyTo(builder.Add(Ring, TypeOf(ringBits), [ring.Length / (ringBits / 8)]));
-        return builder.ToBytes(
-            new Dictionary<string, string>
-            {
-                [StepsKey] = steps.ToString(CultureInfo.InvariantCulture),
-            }
-        );
+        return builder.ToBytes(new Dictionary<string, string>());
     }
 
     /// <summary>Opens a masked update in memory. The content must not change while it is in use.</summary>

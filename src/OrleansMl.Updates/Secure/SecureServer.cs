@@ -111,17 +111,14 @@ public sealed partial class SecureServer : IDisposable
         return outcome;
     }
 
-    /// <summary>Checks whether a step can close, because all expected devices have responded or it has timed out.</summary>
-    /// <param name="step">The step to check.</param>
-    /// <param name="open">The time since the step opened.</param>
-    public bool MayClose(SecureStep step, TimeSpan open)
+    /// <summary>Checks whether a step is open and has all the messages that it needs.</summary>
+    public bool IsComplete(SecureStep step)
     {
         if (step != Open)
             return false;
         var expected =
             _closed.Count == 0 ? _group.Size : _messages[(int)_steps[_closed.Count - 1]].Count;
         return _messages[(int)step].Count >= expected
-            || open >= _group.StepTime
             || (step is SecureStep.Unmask && Shortage() is null);
     }
 

@@ -42,7 +42,7 @@ const PAUSE_SECONDS = 5;
 const AFTER_JOB_SECONDS = 1;
 const LONG_POLL_SECONDS = 5;
 
-/** Trains a federated model, and predicts with it. Its examples never leave it. Creating a device does not use the network. */
+/** Trains a federated model, and predicts with it. It sends updates, not examples. Creating a device does not use the network. */
 export class Device {
     /** The training examples. Replace or extend them at any time; the next round uses them. */
     examples: Examples = [];

@@ -34,6 +34,7 @@ export class Job {
             model: { start: "typescript-linear", register_as: job.name, output_features, ...model },
             cohort: { size: devices, quorum: devices, overprovision: 1 },
             work: WORK,
+            secure: { enabled: false },
             stop: { rounds: 100 },
             ...settings,
         };

@@ -146,6 +146,7 @@ public sealed class ProviderTests(CasesSilo silo) : DeviceCases(silo)
             model: { register_as: {{job}}, {{model}} }
             cohort: { size: 1, quorum: 1, overprovision: 1, deadline_seconds: 900 }
             work: { steps: 3, batch: 0, learning_rate: 0.5, max_examples: 100 }
+            secure: { enabled: false }
             stop: { rounds: 1 }
             """
         );

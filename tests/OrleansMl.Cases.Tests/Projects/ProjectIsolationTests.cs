@@ -90,7 +90,7 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo)
         (await lab.OmlAsync("topic create lab.in")).Done();
         (await lab.OmlAsync("topic create lab.out")).Done();
         const string Step = "steps: { check: { do: validate, with: { dataset: lab.rows } } }";
-        const string Federated = "name: lab.fl, cohort: { size: 2 }, stop: { rounds: 1 }";
+        const string Federated = "name: lab.fl, cohort: { size: 3 }, stop: { rounds: 1 }";
         (string Request, string Body)[] reads =
         [
             ("POST runs/check", $"{{ model: lab.m, dataset: shop.parcels, {Trees} }}"),

@@ -26,7 +26,7 @@ public sealed class KernelPrivacyTests(CasesSilo silo)
         (await silo.Oml("train", training, "--follow")).Done();
         var job = await WriteAsync(
             $"{name}-job.yaml",
-            $"{{ name: {name}, model: {{ start: {name} }}, cohort: {{ size: 2 }}, stop: {{ rounds: 1 }} }}"
+            $"{{ name: {name}, model: {{ start: {name} }}, cohort: {{ size: 3 }}, stop: {{ rounds: 1 }} }}"
         );
 
         var submitted = await silo.Oml("federated-job", "create", job);

@@ -108,10 +108,7 @@ internal sealed class SecureRounds : IAsyncDisposable
     private void Apply(SecureStep step, long device, ReadOnlyMemory<byte> message)
     {
         Assert.Equal(StepOutcome.Accepted, _server.Apply(step, device, message));
-        if (
-            _server.Count(step) == _server.Count(SecureStep.Keys)
-            && _server.MayClose(step, default)
-        )
+        if (_server.Count(step) == _server.Count(SecureStep.Keys) && _server.IsComplete(step))
             _server.Close(step);
     }
 

@@ -67,6 +67,7 @@ internal sealed class FederatedRun : IAsyncDisposable
               quorum: {{Devices}}
               overprovision: 1
               deadline_seconds: {{deadlineSeconds}}
+            secure: { enabled: false }
             stop: { rounds: {{rounds}} }
             seed: 7
             """,

@@ -41,6 +41,7 @@ public sealed class PersonalWeightsTests(ClusterFixture cluster)
             model: { start: {{ClusterFixture.Model}}@{{cluster.UndisturbedVersion}}, register_as: {{Job}}, personal: ["heads.*"] }
             cohort: { labels: { fleet: [{{Job}}] }, selection: sample, size: {{Devices}}, quorum: {{Devices}} }
             strategy: { type: fedavg }
+            secure: { enabled: false }
             stop: { rounds: {{Rounds}} }
             """,
             Token

@@ -31,6 +31,7 @@ internal static class FederatedJobs
             cohort: { size: {{Devices}}, quorum: {{Devices}}, overprovision: 1, deadline_seconds: 600 }
             work: { epochs: 5, batch: 16, learning_rate: 0.3 }
             evaluation: { dataset: {{ConsoleWorld.Model}}@1, split: train, devices_every: 1 }
+            secure: { enabled: false }
             stop: { rounds: {{rounds}} }
             seed: 1
             """,

@@ -22,7 +22,7 @@ public sealed class FederatedSweep(SweepSite site, Browser browser)
             $$"""
             name: {{project}}.job # {{project.Hostile("comment")}}
             model: { start: {{project}}.model@1, register_as: {{project}}.federated }
-            cohort: { size: 2, quorum: 2, deadline_seconds: 3600 }
+            cohort: { size: 3, deadline_seconds: 3600 }
             stop: { rounds: 1 }
             """,
             project.Token

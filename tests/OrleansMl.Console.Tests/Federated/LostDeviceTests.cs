@@ -17,6 +17,7 @@ public sealed class LostDeviceTests(ConsoleWorld world, Browser browser)
             name: {{Job}}
             model: { start: {{ConsoleWorld.Model}}@1, register_as: {{Job}} }
             cohort: { size: 2, quorum: 2, overprovision: 1.5, deadline_seconds: 600 }
+            secure: { enabled: false }
             stop: { rounds: 1 }
             """,
             cancellationToken

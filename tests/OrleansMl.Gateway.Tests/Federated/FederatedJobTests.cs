@@ -48,6 +48,25 @@ public sealed class FederatedJobTests(GatewayCluster cluster)
     }
 
     [Fact]
+    public async Task A_job_is_masked_unless_it_is_simulated_and_then_cannot_be_used_for_real_devices()
+    {
+        await using var gateway = await TestGateway.StartAsync(cluster);
+        cluster.World.AddModel("fl-trial-model");
+
+        var real = await SubmitAsync(gateway, "fl-real");
+        var simulated = await gateway.SendAsync<FederatedJobSnapshot>(
+            HttpMethod.Post,
+            $"{Jobs}?simulated=true",
+            Body(Yaml("fl-trial")),
+            202
+        );
+
+        Assert.NotNull(real.Spec.Secure);
+        Assert.Null(simulated.Spec.Secure);
+        await gateway.RejectedAsync(HttpMethod.Post, Jobs, Body(Yaml("fl-trial")), 409, "conflict");
+    }
+
+    [Fact]
     public async Task A_job_that_can_not_be_run_is_rejected_with_every_error()
     {
         await using var gateway = await TestGateway.StartAsync(cluster);

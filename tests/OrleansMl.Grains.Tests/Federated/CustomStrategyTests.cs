@@ -66,7 +66,7 @@ public sealed class CustomStrategyTests
             .Cluster.Inner.Silos[0]
             .ServiceProvider.GetRequiredService<FederatedSubmission>()
             .PlanAsync(
-                $$"""{ name: phones, model: { start: fashion@1 }, cohort: { size: 3 }, stop: { rounds: 2 }, strategy: { {{strategy}} } }""",
+                $$"""{ name: phones, model: { start: fashion@1 }, cohort: { size: 3 }, secure: { enabled: false }, stop: { rounds: 2 }, strategy: { {{strategy}} } }""",
                 known: null,
                 _ => { },
                 "ada",

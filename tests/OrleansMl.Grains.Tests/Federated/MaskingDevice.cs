@@ -88,8 +88,7 @@ internal sealed class MaskingDevice(
         var noise = SharedNoise.Levels(round.Plan.Privacy, quantizer, change.Length);
         return MaskedUpdate.Write(
             _client.Mask(needed, change, Weight, quantizer, noise),
-            quantizer.RingBits,
-            steps: 3
+            quantizer.RingBits
         );
     }
 

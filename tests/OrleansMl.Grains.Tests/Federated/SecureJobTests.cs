@@ -113,7 +113,7 @@ public sealed class SecureJobTests
                 first.Steps[RoundSteps.Unmask]
             )
         );
-        Assert.Contains("4 devices remain after the step Update, but at least 5", first.Error);
+        Assert.Contains("only 4 of the 5 required updates", first.Error);
         Assert.Contains("No updates were revealed", first.Error);
         Assert.NotEmpty(rejected.Message);
         // No secret share was revealed.
@@ -123,6 +123,28 @@ public sealed class SecureJobTests
         double[] expected = [1, 2];
         Average(expected, next.Devices);
         Assert.Equal(expected, Weights(world, done), Near(Rounding));
+    }
+
+    [Fact]
+    public async Task A_sum_of_fewer_updates_than_the_quorum_is_never_unmasked()
+    {
+        await using var world = await JobWorld.StartAsync(realWork: true);
+        await world.SubmitAsync(Spec("phones", change: secure => secure with { Threshold = 0.6 }));
+        using var fleet = await OpenAsync(world, "phones");
+        await fleet.SendAsync(SecureStep.Keys);
+        await fleet.SendAsync(SecureStep.Shares);
+        fleet.Vanish(2);
+        await fleet.SendAsync(SecureStep.Update);
+
+        var released = await Assert.ThrowsAsync<ConflictException>(() =>
+            fleet.PrepareAsync(SecureStep.Unmask)
+        );
+
+        await world.FindRoundAsync("phones", after: 1);
+        var first = (await world.Job("phones").GetHistoryAsync(1, 1, GrainCluster.Cancel))[0];
+        Assert.Contains("only 4 of the 5 required updates", released.Message);
+        Assert.Contains("secure: { enabled: false }", first.Error);
+        Assert.Equal(0, first.Steps[RoundSteps.Unmask]);
     }
 
     [Theory]

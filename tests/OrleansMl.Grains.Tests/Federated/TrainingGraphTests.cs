@@ -24,7 +24,7 @@ public sealed class TrainingGraphTests
 
         var running = await world.WaitAsync(Job, FederatedJobPhase.Running);
         Assert.Null(running.Graph);
-        Assert.Contains("No gradient for Hardmax", Assert.Single(running.Notes!));
+        Assert.Contains("No gradient for Hardmax", running.Notes![^1]);
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public sealed class FederatedDefaultsTests(ParcelsSilo silo)
             $$"""
             name: {{job}}
             model: { {{start}}, register_as: {{job}} }
-            cohort: { size: 2, quorum: 2 }
+            cohort: { size: 3, overprovision: 1 }
             stop: { rounds: 1 }
             """,
             Token
@@ -41,11 +41,15 @@ public sealed class FederatedDefaultsTests(ParcelsSilo silo)
             )
         );
 
-        await TakePartAsync(await OpenAsync(job), job, round: 1, dense.TrainAsync);
-        await TakePartAsync(await OpenAsync(job), job, round: 1, TrainWithOwnCode);
+        await Task.WhenAll(
+            TakePartAsync(await OpenAsync(job), job, round: 1, dense.TrainAsync),
+            TakePartAsync(await OpenAsync(job), job, round: 1, TrainWithOwnCode),
+            TakePartAsync(await OpenAsync(job), job, round: 1, TrainWithOwnCode)
+        );
 
         var round = Assert.Single(await EndAsync(job));
-        Assert.Equal((RoundPhase.Done, 2, 2), (round.Phase, round.Accepted, round.Result!.Updates));
+        Assert.Equal((RoundPhase.Done, 3, 3), (round.Phase, round.Accepted, round.Result!.Updates));
+        Assert.Equal(3, round.Steps[RoundSteps.Shares]);
         Assert.True(round.Result.UpdateNorm > 0);
 
         static Task<LocalUpdate> TrainWithOwnCode(LocalTask task, CancellationToken cancellation)

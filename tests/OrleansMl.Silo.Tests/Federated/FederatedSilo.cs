@@ -66,6 +66,7 @@ internal sealed class FederatedSilo : IAsyncDisposable
             model: { start: {{Model}}@1, register_as: {{job}} }
             cohort: { size: {{devices}}, quorum: {{devices}}, overprovision: {{overprovision}}, deadline_seconds: 600 }
             aggregation: { rule: {{rule}} }
+            secure: { enabled: false }
             stop: { rounds: 1 }
             seed: 1
             """,

@@ -39,7 +39,7 @@ public sealed class JobModelTests(SharedFederatedSilo shared)
         Assert.Equal(model.Weights.Bytes, 100 + rest.Length);
         Assert.Equal(final, ArtifactId.Of([.. first, .. rest]));
         var job = await shared.Silo.Client.Federated.GetAsync("finished", Token);
-        Assert.Contains("has no training graph", Assert.Single(job.Notes!));
+        Assert.Contains("has no training graph", job.Notes![^1]);
     }
 
     [Fact]

@@ -16,14 +16,16 @@ from .tables import DESIGN, HELD_OUT, TABLES, read
 FEDAVG_RATES = (0.03, 0.1, 0.3)
 JOBS = {
     "default": lambda subject, seed: subject.federated(10, seed),
+    "masked": lambda subject, seed: subject.masked(10, seed),
     "smallest": lambda subject, seed: subject.federated(100, seed, size=None),
     "private": lambda subject, seed: subject.private(30, seed),
+    "private-masked": lambda subject, seed: subject.private(30, seed, is_masked=True),
     "private-100": lambda subject, seed: subject.private(100, seed),
     "fedavg": lambda subject, seed: subject.tuned_fedavg(10, seed, FEDAVG_RATES),
 }
 
 # The least fractions of the pooled model's skill.
-MIN_MEAN = {"default": 0.95, "private": 0.65}
+MIN_MEAN = {"default": 0.95, "masked": 0.95, "private": 0.65}
 MIN_TABLE = 0.8
 MIN_LONG_PRIVATE = 0.9
 

@@ -98,9 +98,14 @@ class Subject:
             self.silo.oml("federated-job", "simulate", Path(folder, "simulation.json"), check=not may_fail)
         return self.skill(name)
 
-    def private(self, rounds: int, seed: int) -> float:
+    def masked(self, rounds: int, seed: int, **sections) -> float:
+        """Runs a job with the masks, quorum and over-provisioning that real devices get, of which 15% drop out."""
+        cohort = {"size": COHORT, "deadline_seconds": 120} | sections.pop("cohort", {})
+        return self.federated(rounds, seed, None, drop_out=0.15, cohort=cohort, secure={"enabled": True}, **sections)
+
+    def private(self, rounds: int, seed: int, is_masked: bool = False) -> float:
         """Runs a job with ε = 8, in which half of the devices sit out."""
-        return self.federated(
+        return (self.masked if is_masked else self.federated)(
             rounds,
             seed,
             cohort={"sit_out_rounds": max(1, self.devices // (2 * COHORT))},

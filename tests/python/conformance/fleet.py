@@ -120,7 +120,7 @@ class Fleet:
             "overprovision": 1,
             "labels": {"fleet": [self.name]} | (labels or {}),
         }
-        job = {"name": name, "cohort": selection | (cohort or {})}
+        job = {"name": name, "cohort": selection | (cohort or {}), "secure": {"enabled": False}}
         if "model" in sections:
             job |= {"work": WORK, "stop": {"rounds": rounds}}
 

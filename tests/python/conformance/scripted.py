@@ -75,7 +75,7 @@ class ScriptedGateway:
     @property
     def metadata(self):
         file = self.updates[self.task["task"]]
-        return json.loads(file[8 : 8 + struct.unpack_from("<Q", file)[0]])["__metadata__"]
+        return json.loads(file[8 : 8 + struct.unpack_from("<Q", file)[0]]).get("__metadata__", {})
 
     def add_file(self, content):
         digest = hashlib.sha256(content).hexdigest()

@@ -77,7 +77,7 @@ def test_a_private_update_is_clipped_noisy_and_without_counts(gateway, install, 
         assert weight == 1
     values = np.array(levels) / 2**23 if secure else gateway.update["w"]
     assert [values.mean(), values.std()] == pytest.approx([5 / WIDE**0.5, 0.05], abs=0.003)
-    assert gateway.metadata == {"steps" if secure else "examples": "1"}
+    assert gateway.metadata == ({} if secure else {"examples": "1"})
 
 
 @pytest.mark.parametrize(

@@ -81,6 +81,7 @@ class Federation:
             "model": {"start": "start", "register_as": "federated", "register_every": 0, "graph": False},
             # These devices check in at every silo, and each silo that admits one counts it.
             "cohort": {"size": DEVICES, "quorum": DEVICES, "overprovision": 2 * DEVICES, "deadline_seconds": 600},
+            "secure": {"enabled": False},
             "stop": {"rounds": 10_000},
         }
         api.require("POST", "federated/jobs", json.dumps(job).encode(), content_type="application/yaml")

@@ -1,5 +1,6 @@
 using OrleansMl.Client;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Simulation;
 
@@ -24,7 +25,10 @@ internal sealed class SimulationRun(
     {
         // An interrupted request could start the job without this process knowing.
         session.Stopping.ThrowIfCancellationRequested();
-        var job = await session.Client.Federated.SubmitAsync(definition, CancellationToken.None);
+        var job = await session.Client.Federated.SubmitSimulatedAsync(
+            definition,
+            CancellationToken.None
+        );
         var code = ExitCodes.Interrupted;
         try
         {
@@ -56,7 +60,12 @@ internal sealed class SimulationRun(
 
         SimulationRules.Check(spec, job);
         WarnAboutJob(session, spec, job);
-        var population = new SimulatedPopulation(spec);
+        var population = new SimulatedPopulation(
+            spec with
+            {
+                Labels = SimulatedDevices.LabelsFor(job.Spec.Cohort, spec.Labels),
+            }
+        );
         var sessions = await population.RegisterAsync(
             session.Client,
             name,

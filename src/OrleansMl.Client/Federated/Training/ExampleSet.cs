@@ -2,7 +2,7 @@ using static System.FormattableString;
 
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>A device's own training examples, which are held in memory and never leave the device.</summary>
+/// <summary>A device's own training examples, which are held in memory.</summary>
 public sealed class ExampleSet
 {
     private readonly ReadOnlyMemory<float> _inputs;

@@ -49,7 +49,10 @@ internal sealed record FederatedContent
     [Key("Differential privacy.")]
     public PrivacySpec? Privacy { get; init; }
 
-    [Key("Secure aggregation: the server sees only sums of updates.", Unset = "off")]
+    [Key(
+        "Secure aggregation: the server sees only sums of updates.",
+        Unset = "on, except in a simulation, or with a setting that needs each device's update"
+    )]
     public SecureSpec? Secure { get; init; }
 
     [Key("How rounds are evaluated.", Unset = "no evaluation")]

@@ -20,7 +20,15 @@ public sealed record FederatedDocument : IUsesResources
 {
     private readonly FederatedSpec _spec;
 
-    private FederatedDocument(FederatedSpec spec) => _spec = spec;
+    private FederatedDocument(
+        FederatedSpec spec,
+        IReadOnlyDictionary<string, (int Line, int Column)> places
+    ) => (_spec, Places) = (spec, places);
+
+    private IReadOnlyDictionary<string, (int Line, int Column)> Places { get; }
+
+    /// <summary>Whether the definition turns secure aggregation on or off.</summary>
+    public bool NamesSecure => Places.ContainsKey("secure");
 
     /// <summary>The job's name.</summary>
     public string Name => _spec.Name;
@@ -93,6 +101,22 @@ public sealed record FederatedDocument : IUsesResources
             SubmittedBy = submittedBy,
         };
 
+    /// <summary>Reports problems that arise only once the defaults of a new job are applied, each at its key or section.</summary>
+    /// <exception cref="InvalidInputException">There is a problem.</exception>
+    internal void Reject(IEnumerable<FederatedProblem> problems)
+    {
+        List<DocumentError> errors = [];
+        foreach (var problem in problems)
+        {
+            var section = Places.GetValueOrDefault(problem.Key.Split('.')[0], (1, 1));
+            var (line, column) = Places.GetValueOrDefault(problem.Key, section);
+            errors.Add(new(line, column, problem.Key, problem.Message));
+        }
+
+        if (errors.Count > 0)
+            throw DocumentError.ToException("federated job", errors);
+    }
+
     private static FederatedDocument Make(
         FederatedContent content,
         string text,
@@ -134,12 +158,7 @@ public sealed record FederatedDocument : IUsesResources
             key.StartsWith("strategy.", StringComparison.Ordinal)
         );
         spec = TableStarts.Apply(spec, content, namesStrategy, reading);
-        if (
-            spec.Secure is { } secure
-            && !reading.Places.ContainsKey("secure.ring_bits")
-            && TrustRules.FindOverflow(spec, secure) is not null
-        )
-            spec = spec with { Secure = secure with { RingBits = 64 } };
+        spec = SecureDefaults.Fit(spec, reading.Places.ContainsKey);
 
         var dataset = content.Evaluation?.Dataset;
         var references = new JobReferences(
@@ -149,7 +168,7 @@ public sealed record FederatedDocument : IUsesResources
         );
         foreach (var problem in FederatedRules.Find(spec, references))
             reading.ReportKey(problem.Key, problem.Message);
-        return new FederatedDocument(spec)
+        return new FederatedDocument(spec, reading.Places)
         {
             Start = start,
             Dataset = dataset,
@@ -160,10 +179,10 @@ public sealed record FederatedDocument : IUsesResources
         };
     }
 
-    /// <summary>Spare sampled devices would count toward the limit of a masked sum, and spend privacy budget.</summary>
-    private static bool HasSpareDevices(FederatedContent content) =>
+    /// <summary>Spare sampled devices would spend privacy budget, and could overflow a ring that the definition sizes.</summary>
+    private static bool HasSpareDevices(FederatedContent content, bool namesRing) =>
         content.Cohort.Selection is CohortSelection.Arrival
-        || content is { Cohort.Selection: CohortSelection.Sample, Secure: null, Privacy: null };
+        || (content is { Cohort.Selection: CohortSelection.Sample, Privacy: null } && !namesRing);
 
     /// <summary>Builds the spec, applying defaults that depend on other keys.</summary>
     private static FederatedSpec SpecOf(
@@ -193,7 +212,8 @@ public sealed record FederatedDocument : IUsesResources
             Cohort = cohort with
             {
                 Overprovision =
-                    HasSpareDevices(content) || Says("cohort.overprovision")
+                    HasSpareDevices(content, Says("secure.ring_bits"))
+                    || Says("cohort.overprovision")
                         ? cohort.Overprovision
                         : 1,
                 Quorum = Says("cohort.quorum") ? cohort.Quorum : UsualQuorum(cohort.Size),

@@ -87,7 +87,12 @@ public static class FederatedNotes
             spec.Evaluation is { DevicesEvery: > 0 }
             && (spec.Secure is not null || spec.Privacy is not null)
         )
-            yield return "evaluation.devices_every produces no metrics, because secure aggregation and differential privacy hide the devices' metrics. To measure the model, use 'evaluation.source: devices' or evaluation.dataset.";
+            yield return "evaluation.devices_every produces no metrics, because secure aggregation and differential privacy hide the devices' metrics. To measure the model, use 'evaluation.source: devices' or evaluation.dataset."
+                + (
+                    spec.Privacy is null
+                        ? $" To get the devices' metrics, submit the job with {SecureDefaults.Off}."
+                        : ""
+                );
         if (spec is { Secure: not null, Privacy.Mechanism: NoiseMechanism.Ftrl })
             yield return "With 'mechanism: ftrl', the cluster adds the noise. Secure aggregation hides each device's update from the cluster, but not their exact sum.";
 

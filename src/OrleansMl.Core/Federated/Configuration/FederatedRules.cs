@@ -103,11 +103,6 @@ public static class FederatedRules
                 "cohort.selection",
                 $"{type} is asynchronous and does not sample devices per round: expected 'arrival', got {spec.Cohort.Selection}."
             );
-        if (spec.Secure is not null)
-            yield return new(
-                "secure.enabled",
-                $"{type} cannot be combined with secure aggregation. This strategy mixes updates from different rounds, so their masks would not cancel out. Choose another strategy or disable secure aggregation."
-            );
     }
 
     private static IEnumerable<FederatedProblem> Scores(FederatedSpec spec, bool scored)

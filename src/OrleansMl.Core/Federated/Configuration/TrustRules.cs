@@ -20,6 +20,7 @@ internal static class TrustRules
         [
             .. Aggregation(spec),
             .. spec.Secure is { } secure ? Secure(spec, secure) : [],
+            .. spec.Secure is null ? [] : FindUnmaskable(spec),
             .. spec.Privacy is { } privacy ? Privacy(spec, privacy) : [],
             .. spec.Privacy is { Mechanism: NoiseMechanism.Ftrl } ? Ftrl(spec) : [],
         ];
@@ -46,11 +47,35 @@ internal static class TrustRules
 
     private static IEnumerable<FederatedProblem> Secure(FederatedSpec spec, SecureSpec secure)
     {
-        const string Blind = "with secure aggregation the server sees only masked updates";
+        const string Unmasked =
+            $"To let the cluster read each device's update instead, submit the job with {SecureDefaults.Off}.";
         if (secure.RingBits is not (32 or 64))
             yield return new("secure.ring_bits", $"expected 32 or 64, got {secure.RingBits}.");
         else if (FindOverflow(spec, secure) is { } overflow)
             yield return new("secure.ring_bits", overflow);
+        // Allow for the steps after the first, plus one spare for a silo failure.
+        var min = secure.StepTime * (secure.Mode is SecureMode.Active ? 6 : 5);
+        if (spec.Cohort.Deadline < min)
+            yield return new(
+                "secure.step_seconds",
+                $"the round's deadline is too short for all steps of secure aggregation: expected cohort.deadline_seconds of at least {min.TotalSeconds:0} for steps of {secure.StepTime.TotalSeconds:0} s, got {spec.Cohort.Deadline.TotalSeconds:0}. {Unmasked}"
+            );
+        if (spec.Cohort.Quorum < SecureGroup.Least)
+            yield return new(
+                "cohort.quorum",
+                $"secure aggregation requires at least {SecureGroup.Least} devices, got {spec.Cohort.Quorum}. Raise cohort.size and cohort.quorum. {Unmasked}"
+            );
+        if (Math.Ceiling(spec.Cohort.Size * spec.Cohort.Overprovision) > MaxDevices)
+            yield return new(
+                "cohort.size",
+                $"secure aggregation supports at most {MaxDevices:N0} devices per round, including over-provisioning. {Unmasked}"
+            );
+    }
+
+    /// <summary>Finds the settings that cannot work if the server sees only the sum of the updates.</summary>
+    public static IEnumerable<FederatedProblem> FindUnmaskable(FederatedSpec spec)
+    {
+        const string Blind = "with secure aggregation the server sees only masked updates";
         if (spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
                 "aggregation.rule",
@@ -66,6 +91,11 @@ internal static class TrustRules
                 "strategy.type",
                 $"{Blind}, but {spec.Strategy.Type} needs to read values from each individual device. Choose fedavg or another mean-based strategy."
             );
+        if (spec.Strategy.Type == FedBuff.Type)
+            yield return new(
+                "strategy.type",
+                $"{FedBuff.Type} cannot be combined with secure aggregation. This strategy mixes updates from different rounds, so their masks would not cancel out. Choose another strategy or disable secure aggregation."
+            );
         if (spec.Durability is UpdateDurability.Memory)
             yield return new(
                 "durability",
@@ -75,23 +105,6 @@ internal static class TrustRules
             yield return new(
                 "privacy.adaptive",
                 $"adaptive clipping needs to know how many updates were clipped, but {Blind} and cannot count the clipped ones. Remove this setting or disable secure aggregation."
-            );
-        // Allow for the steps after the first, plus one spare for a silo failure.
-        var min = secure.StepTime * (secure.Mode is SecureMode.Active ? 6 : 5);
-        if (spec.Cohort.Deadline < min)
-            yield return new(
-                "secure.step_seconds",
-                $"the round's deadline is too short for all steps of secure aggregation: expected cohort.deadline_seconds of at least {min.TotalSeconds:0} for steps of {secure.StepTime.TotalSeconds:0} s, got {spec.Cohort.Deadline.TotalSeconds:0}."
-            );
-        if (spec.Cohort.Quorum < SecureGroup.Least)
-            yield return new(
-                "cohort.quorum",
-                $"secure aggregation requires at least {SecureGroup.Least} devices, got {spec.Cohort.Quorum}."
-            );
-        if (Math.Ceiling(spec.Cohort.Size * spec.Cohort.Overprovision) > MaxDevices)
-            yield return new(
-                "cohort.size",
-                $"secure aggregation supports at most {MaxDevices:N0} devices per round, including over-provisioning."
             );
         var screening = spec.Screening;
         foreach (

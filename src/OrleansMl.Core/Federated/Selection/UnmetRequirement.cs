@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Devices;
 
 namespace OrleansMl.Core.Federated.Selection;
@@ -42,10 +43,13 @@ public sealed record UnmetRequirement(RoundPlan Round, string Name, string Messa
         if (lacking != DeviceCapabilities.None)
         {
             var names = CapabilityNames.Of(lacking);
+            var remedy = lacking.HasFlag(DeviceCapabilities.Secure)
+                ? $" A device that cannot mask its update can take part only in a job with {SecureDefaults.Off}."
+                : "";
             return new(
                 plan,
                 $"capability {names[0]}",
-                $"Job '{plan.Job}' needs capabilities that this device lacks: {string.Join(", ", names)}."
+                $"Job '{plan.Job}' needs capabilities that this device lacks: {string.Join(", ", names)}.{remedy}"
             );
         }
 

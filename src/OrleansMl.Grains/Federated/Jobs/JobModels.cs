@@ -53,6 +53,9 @@ internal static class JobModels
     {
         List<string> notes =
         [
+            .. SecureDefaults.DescribeExposure(state.Spec!) is { } exposure
+                ? [exposure]
+                : Array.Empty<string>(),
             .. state.Start?.Notes ?? [],
             .. state.Counted?.Notes ?? [],
             .. state.Newest?.Notes ?? [],

@@ -44,6 +44,8 @@ internal static class MissedQuorum
             yield return $"Updates were rejected: {string.Join(", ", reports.Refused.Select(reason => $"{reason.Value:N0} for '{reason.Key}'"))}.";
         if (FederatedNotes.DescribeDeclined(reports.Declined) is { } declined)
             yield return $"Check-ins were declined: {declined}.";
+        if (state.Spec.Secure is not null)
+            yield return $"Secure aggregation needs {plan.Quorum:N0} devices that can mask their updates and are online at the same time; a job with {SecureDefaults.Off} does not.";
 
         var resting = DeviceNumbers.Unpack(RoundPlans.GetExcludedDevices(state).Span).Length;
         if (resting > 0 && state.Population - resting < 2L * plan.Target)

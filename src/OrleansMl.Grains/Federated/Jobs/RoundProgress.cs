@@ -177,11 +177,11 @@ internal sealed class RoundProgress(TimeProvider time)
 
     /// <summary>
     /// Checks whether the round can wait for late devices, which is safe because its weights do not change meanwhile.
-    /// It cannot if the cohort was sampled (members may never return), if secure aggregation needs all devices at once,
-    /// or if a change or pause is pending for the next round.
+    /// It cannot if the cohort was sampled (members may never return), if a device already waits for the others to mask
+    /// their updates, or if a change or pause is pending for the next round.
     /// </summary>
     private static bool MayWait(FederatedJobState state, int selected) =>
-        state is { Members.IsEmpty: true, NextSpec: null, PauseRequested: false, Spec.Secure: null }
-        && !state.Spec.Stop.FailWithoutDevices
-        && selected < state.Round!.Target;
+        state is { Members.IsEmpty: true, NextSpec: null, PauseRequested: false }
+        && !state.Spec!.Stop.FailWithoutDevices
+        && selected < (state.Spec.Secure is null ? state.Round!.Target : 1);
 }

@@ -92,13 +92,10 @@ internal sealed partial class RoundLeafGrain
             logger
         );
 
+        // The job's calls keep the leaf active while the round is open. A cancelled round's steps never end.
         _stepTimer = this.RegisterGrainTimer(
             AdvanceStepsAsync,
-            new GrainTimerCreationOptions(StepPeriod, StepPeriod)
-            {
-                Interleave = true,
-                KeepAlive = true,
-            }
+            new GrainTimerCreationOptions(StepPeriod, StepPeriod) { Interleave = true }
         );
 
         _ = ReportCompletionAsync(_steps);

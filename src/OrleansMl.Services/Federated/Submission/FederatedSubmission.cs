@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -40,12 +41,14 @@ public sealed class FederatedSubmission(
     /// <param name="require">Throws if the caller may not access a model.</param>
     /// <param name="by">The caller's identity.</param>
     /// <param name="name">The required job name, or null for any.</param>
+    /// <param name="isSimulated">Whether the job is for simulated devices, which need no masks.</param>
     public async Task<FederatedJobSnapshot> SubmitAsync(
         string text,
         Action<string> require,
         string by,
         CancellationToken cancellationToken,
-        string? name = null
+        string? name = null,
+        bool isSimulated = false
     )
     {
         var document = Read(text);
@@ -59,10 +62,21 @@ public sealed class FederatedSubmission(
             require(known.Spec.Model.RegisterAs);
         else
             await storage.RequireFreeSpaceAsync(document.Name, cancellationToken);
+        if (!isSimulated && known is not null && SimulatedDevices.AreRequiredBy(known.Spec.Cohort))
+            throw new ConflictException(
+                $"Federated job '{document.Name}' already exists as a simulation, in which real devices cannot take part. Choose another name."
+            );
         return await grain.SubmitAsync(
             known?.Spec.Config == text
                 ? known.Spec
-                : await ResolveAsync(document, known?.Spec, require, by, cancellationToken),
+                : await ResolveAsync(
+                    document,
+                    known?.Spec,
+                    isSimulated,
+                    require,
+                    by,
+                    cancellationToken
+                ),
             cancellationToken
         );
     }
@@ -72,13 +86,15 @@ public sealed class FederatedSubmission(
     /// <param name="known">The spec of the job being updated, or null.</param>
     /// <param name="require">Throws if the caller may not access a model.</param>
     /// <param name="by">The caller's identity.</param>
+    /// <param name="isSimulated">Whether the job is for simulated devices.</param>
     public Task<FederatedSpec> PlanAsync(
         string text,
         FederatedSpec? known,
         Action<string> require,
         string by,
-        CancellationToken cancellationToken
-    ) => ResolveAsync(Read(text), known, require, by, cancellationToken);
+        CancellationToken cancellationToken,
+        bool isSimulated = false
+    ) => ResolveAsync(Read(text), known, isSimulated, require, by, cancellationToken);
 
     /// <summary>Parses a definition.</summary>
     /// <exception cref="InvalidInputException">The definition is invalid.</exception>
@@ -90,6 +106,7 @@ public sealed class FederatedSubmission(
     private async Task<FederatedSpec> ResolveAsync(
         FederatedDocument document,
         FederatedSpec? known,
+        bool isSimulated,
         Action<string> require,
         string by,
         CancellationToken cancellationToken
@@ -127,6 +144,7 @@ public sealed class FederatedSubmission(
             );
 
         spec = DefaultStrategies.Apply(document, spec, known);
+        spec = SecureDefaults.Apply(document, spec, known, isSimulated);
         if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
             spec = spec with { Stop = ForPreviousRelease(spec) };
         if (strategies is not null)

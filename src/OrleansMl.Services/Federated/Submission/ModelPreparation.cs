@@ -215,7 +215,9 @@ internal sealed class ModelPreparation(
         var codec = UpdateCodecs.Create(
             new DeviceEncoding { Encoding = spec.Update.Encoding, Share = spec.Update.Share }
         );
-        var bytes = CountSets(spec) * codec.Describe(layout).Sum(static array => array.Bytes);
+        var bytes = spec.Secure is { } secure
+            ? MaskedUpdate.ElementsOf(layout, codec) * (secure.RingBits / 8)
+            : CountSets(spec) * codec.Describe(layout).Sum(static array => array.Bytes);
         if (bytes > devices.Value.MaxUpdateBytes)
             throw new InvalidInputException(
                 $"An update for '{spec.Name}' would be {bytes:N0} bytes, but gateways accept at most {devices.Value.MaxUpdateBytes:N0} ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxUpdateBytes)}). Set 'update.encoding' to a more compact encoding"

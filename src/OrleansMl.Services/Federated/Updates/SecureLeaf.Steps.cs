@@ -69,34 +69,20 @@ internal sealed partial class SecureLeaf
         var moved = _moved;
         _moved = NewSignal();
         moved.SetResult();
-        if (server.Open is null)
+        if (server.Open is null || _failure is not null)
             _over.TrySetResult();
     }
 
     private bool MayClose(SecureServer server, SecureStep step)
     {
-        if (server.MayClose(step, OpenFor(step)))
+        if (server.IsComplete(step))
             return true;
 
-        // Unmasking ends with the last share that it needs.
-        if (step is SecureStep.Unmask)
-            return false;
-
         _stragglers ??= StragglerWait.For(step, _group, _form.Plan, server.Count(SecureStep.Keys));
-        return _stragglers.IsOver(server.Count(step), _time.GetElapsedTime(_since));
-    }
-
-    /// <summary>
-    /// Returns the elapsed time that counts toward a step's timeout. The first step waits for devices that are still training, but ends early
-    /// enough for the other steps and a silo failover to fit before the round's deadline.
-    /// </summary>
-    private TimeSpan OpenFor(SecureStep step)
-    {
-        if (step is not SecureStep.Keys)
-            return _time.GetElapsedTime(_since);
-
-        var isLate =
-            _form.Plan.Deadline - _time.GetUtcNow() <= _group.StepTime * _group.Steps.Count;
-        return isLate ? TimeSpan.MaxValue : TimeSpan.Zero;
+        return _stragglers.IsOver(
+            server.Count(step),
+            _time.GetElapsedTime(_since),
+            _form.Plan.Deadline - _time.GetUtcNow()
+        );
     }
 }

@@ -30,6 +30,7 @@ internal sealed partial class SecureLeaf : IDisposable
     private Task _advancing = Task.CompletedTask;
     private long _since;
     private StragglerWait? _stragglers;
+    private string? _failure;
 
     /// <summary>Starts the protocol, or resumes it from the stored messages.</summary>
     /// <param name="messages">Stores device messages.</param>
@@ -158,6 +159,8 @@ internal sealed partial class SecureLeaf : IDisposable
         while (true)
         {
             var moved = _moved.Task;
+            if (_failure is not null)
+                throw new ConflictException(_failure);
             try
             {
                 if (server.AnswerFor(device, step) is { } answer)
@@ -185,7 +188,7 @@ internal sealed partial class SecureLeaf : IDisposable
             try
             {
                 var server = await LoadAsync();
-                while (server.Open is { } step && MayClose(server, step))
+                while (_failure is null && server.Open is { } step && MayClose(server, step))
                 {
                     if (step is SecureStep.Update && !MayUnmask(server))
                     {
@@ -208,16 +211,13 @@ internal sealed partial class SecureLeaf : IDisposable
         var server = await LoadAsync();
         if (server.Failure is { } failure)
             return (null, failure);
-        if (server.Open is SecureStep.Update && !MayUnmask(server))
-            return (
-                null,
-                $"only {server.Count(SecureStep.Update)} of the {_form.Plan.Quorum} required updates were received. No updates were revealed."
-            );
         if (server.Open is { } open)
-            return (
-                null,
-                $"{_group.Name}: the round timed out during step {open}. No updates were revealed."
-            );
+        {
+            // Release the devices that wait for the next step, so that they are in time for the next round.
+            _failure = $"{DescribeUnfinished(server, open)} No updates were revealed.";
+            Moved(server);
+            return (null, _failure);
+        }
         try
         {
             // Costs one key agreement per mask between a dropped and a surviving device.
@@ -236,9 +236,19 @@ internal sealed partial class SecureLeaf : IDisposable
             loaded.Result.Dispose();
     }
 
-    /// <summary>The devices' parts of the privacy noise are sufficient only in a sum of at least a quorum.</summary>
+    /// <summary>A smaller sum would be discarded, hide its devices less well, and lack some of their privacy noise.</summary>
     private bool MayUnmask(SecureServer server) =>
-        _form.Plan.Plan.Privacy is null || server.Count(SecureStep.Update) >= _form.Plan.Quorum;
+        server.Count(SecureStep.Update) >= _form.Plan.Quorum;
+
+    private string DescribeUnfinished(SecureServer server, SecureStep open) =>
+        open switch
+        {
+            SecureStep.Keys when server.Count(open) < _form.Plan.Quorum =>
+                $"only {server.Count(open)} of the {_form.Plan.Quorum} required devices finished training in time.",
+            SecureStep.Update when !MayUnmask(server) =>
+                $"only {server.Count(open)} of the {_form.Plan.Quorum} required updates were received.",
+            _ => $"{_group.Name}: the round timed out during step {open}.",
+        };
 
     private UpdateResponse CreateResponse(SecureStep step, long device, StepOutcome outcome) =>
         outcome switch

@@ -174,7 +174,7 @@ internal sealed class UpdateIntake(
             using var update = body.File is null
                 ? MaskedSum.Open(form, body.Data)
                 : MaskedSum.Open(form, File.OpenHandle(body.File));
-            return (new UpdateMetadata { Examples = 0, Steps = update.Steps }, null);
+            return (new UpdateMetadata { Examples = 0 }, null);
         }
         catch (InvalidDataException error)
         {

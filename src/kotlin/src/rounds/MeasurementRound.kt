@@ -56,7 +56,7 @@ internal class MeasurementRound(private val task: Task, private val measurement:
         }
 
     private fun updateOf(sums: FloatArray, skipped: Map<String, Int>): Safetensors {
-        if (task.ring != null) return SecureRound.unmasked(sums, weight = 1, steps = 0)
+        if (task.ring != null) return SecureRound.unmasked(sums, weight = 1)
 
         val metadata = mapOf("examples" to 1) + skipped.takeIf { task.privacy == null }.orEmpty()
         val values = FloatTensor(task.privacy?.addNoise(sums) ?: sums)

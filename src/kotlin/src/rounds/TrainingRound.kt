@@ -96,7 +96,7 @@ internal class TrainingRound(
         if (task.privacy == null && weight < usedExamples) {
             warnings += "The $usedExamples examples count as the job's work.max_examples, $weight."
         }
-        return SecureRound.unmasked(values, weight, progress.steps)
+        return SecureRound.unmasked(values, weight)
     }
 
     private fun encode(clipped: FloatArray): Safetensors {

@@ -62,7 +62,7 @@ internal class SecureRound(
 
     private suspend fun mask(update: Safetensors): Safetensors {
         val elements = ring.quantize(update["values"].toFloats(), update["weight"].toLongs().single(), task.privacy)
-        return Safetensors(mapOf("ring" to neighborhood.mask(responseOf(Step.UPDATE), ring, elements)), update.metadata)
+        return Safetensors("ring" to neighborhood.mask(responseOf(Step.UPDATE), ring, elements))
     }
 
     private fun responseOf(step: Step): Safetensors = Safetensors.read(store.file(step.response))
@@ -72,10 +72,7 @@ internal class SecureRound(
 
     companion object {
         /** Returns the form in which an update waits on the device until its masks are known. */
-        fun unmasked(values: FloatArray, weight: Long, steps: Int): Safetensors =
-            Safetensors(
-                mapOf("values" to PackedTensor.ofFloats(values), "weight" to PackedTensor.ofLongs(listOf(weight))),
-                mapOf("steps" to "$steps"),
-            )
+        fun unmasked(values: FloatArray, weight: Long): Safetensors =
+            Safetensors("values" to PackedTensor.ofFloats(values), "weight" to PackedTensor.ofLongs(listOf(weight)))
     }
 }

@@ -75,7 +75,7 @@ def _as_update(plan: Json, examples: int, sums: list[Array], metadata: dict[str,
     values = np.concatenate([[count, examples > count, 0.25 / limit * count**2], *sums]).astype(np.float32)
 
     if plan.get("secure"):
-        return save({"values": values, "weight": np.array(1), "steps": np.array(0)})
+        return save({"values": values, "weight": np.array(1)})
     if (plan.get("privacy") or {}).get("noise"):
         values = add_noise(values, plan["privacy"])
     return save({"measurement": values}, metadata | {"examples": "1"})

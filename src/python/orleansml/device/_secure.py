@@ -95,7 +95,7 @@ class SecureRound:
             agreed = _agree(self._masking_key, keys[neighbour][_SECRET_BYTES : 2 * _SECRET_BYTES])
             mask = _mask(self._derive(agreed, "pair mask", *sorted([self._device, neighbour])), ring)
             ring += mask if self._device < neighbour else -mask
-        return save({"ring": ring}, {"steps": str(update["steps"])})
+        return save({"ring": ring})
 
     def _unmask(self) -> bytes:
         threshold, keys = self._neighbours()

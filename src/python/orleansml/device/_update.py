@@ -110,7 +110,7 @@ def _for_masking(plan: Json, delta: Array, trained: Trained) -> bytes:
         warn(
             f"This site's {trained.examples} examples count as the job's work.max_examples, {weight}.", TrainingWarning
         )
-    return save({"values": delta, "weight": np.array(weight), "steps": np.array(trained.steps)})
+    return save({"values": delta, "weight": np.array(weight)})
 
 
 def _metadata(trained: Trained, scores: dict[str, float]) -> dict[str, str]:

@@ -86,7 +86,7 @@ export class Delivery {
     }
 
     private async mask(settings: SecureSettings, masks: Mask[]): Promise<Uint8Array> {
-        const { task, examples, steps } = this.round.info;
+        const { task, examples } = this.round.info;
         const { privacy, work } = task.plan;
         const values = new Float32Array(bufferOf(this.round.update));
 
@@ -98,8 +98,6 @@ export class Delivery {
         const ring = new Ring(settings, values.length + 1, this.connection.checkpoint);
         await ring.fill(values, weight, privacy);
         for (const mask of masks) await ring.add(mask);
-        return new Safetensors({ steps: `${steps}` })
-            .set("ring", `I${settings.ringBits}`, ring.words, [ring.length])
-            .toBytes();
+        return new Safetensors().set("ring", `I${settings.ringBits}`, ring.words, [ring.length]).toBytes();
     }
 }

@@ -116,7 +116,7 @@ export class Participation {
         if (plan.measure?.columns && !plan.measure.scoring) {
             const measurement = new Measurement(plan, plan.measure, this.data.examples, checkpoint);
             const update = await measurement.count(plan.measure.columns);
-            return PendingRound.create(store, { job, task, examples: 1, steps: 0 }, update, new Safetensors());
+            return PendingRound.create(store, { job, task, examples: 1 }, update, new Safetensors());
         }
 
         const shortfall = findShortfall(plan.model, this.options);
@@ -163,13 +163,13 @@ export class Participation {
 
             const measurement = new Measurement(plan, plan.measure, screening.usable, checkpoint, metadata);
             const sums = await measurement.score(scoring, model, models);
-            return PendingRound.create(store, { ...info, examples: 1, steps: 0 }, sums, new Safetensors());
+            return PendingRound.create(store, { ...info, examples: 1 }, sums, new Safetensors());
         }
 
         const data = new Dataset(model, screening.usable, true, checkpoint);
         const round = new LocalRound(plan, weights, data, checkpoint, metadata);
         const update = await round.run(progress);
-        const trained = { ...info, examples: data.length, steps: round.steps, stateEntry, lineageEntry };
+        const trained = { ...info, examples: data.length, stateEntry, lineageEntry };
         return PendingRound.create(store, trained, update, round.nextState);
     }
 

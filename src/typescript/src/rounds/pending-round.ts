@@ -9,7 +9,6 @@ export interface RoundInfo {
     job: string;
     task: Task;
     examples: number;
-    steps: number;
     /** The store entry that receives the round's `state` once the update has been accepted. A measurement has none. */
     stateEntry?: string;
     /** The entry that receives the state's personal weights, which outlive the job. */

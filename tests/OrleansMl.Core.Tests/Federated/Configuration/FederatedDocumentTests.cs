@@ -112,18 +112,6 @@ public sealed class FederatedDocumentTests
     }
 
     [Theory]
-    [InlineData(100, 32)]
-    [InlineData(10_000, 64)]
-    public void The_ring_is_as_wide_as_the_sum_needs(int examples, int bits)
-    {
-        var document = FederatedDocument.Parse(
-            $"name: a\nmodel: {{start: a}}\nstop: {{rounds: 1}}\nsecure: {{enabled: true}}\nwork: {{max_examples: {examples}}}"
-        );
-
-        Assert.Equal(bits, document.Resolve(null, null, "").Secure!.RingBits);
-    }
-
-    [Theory]
     [InlineData("failed_rounds: 10", 10, false)]
     [InlineData("failed_rounds: 3", 3, false)]
     [InlineData("fail_without_devices: true", 10, true)]

@@ -21,7 +21,7 @@ public sealed class MaskedUpdateTests
         Assert.Equal(90_008, elements);
         var ring = new byte[elements * ringBits / 8];
         new Random(1).NextBytes(ring);
-        var file = MaskedUpdate.Write(ring, ringBits, steps: 5);
+        var file = MaskedUpdate.Write(ring, ringBits);
         using var update = MaskedUpdate.Open(file, elements, ringBits);
         var (ours, direct) = (new RingSum(elements, ringBits), new RingSum(elements, ringBits));
 
@@ -30,7 +30,6 @@ public sealed class MaskedUpdateTests
         direct.Add(0, ring);
         direct.Add(0, ring);
 
-        Assert.Equal(5, update.Steps);
         Assert.Equal(Read(direct), Read(ours));
     }
 
@@ -57,10 +56,9 @@ public sealed class MaskedUpdateTests
                 $"has the metadata key '{key}'",
                 Rejected(Of("ring", SafetensorsType.I32, new() { [key] = "1" }), 3)
             );
-        Assert.Contains(
-            "'steps' is 'many'",
-            Rejected(Of("ring", SafetensorsType.I32, new() { ["steps"] = "many" }), 3)
-        );
+        MaskedUpdate
+            .Open(Of("ring", SafetensorsType.I32, new() { ["steps"] = "5" }), 3, 32)
+            .Dispose();
 
         byte[] Of(string name, SafetensorsType type, Dictionary<string, string> metadata)
         {

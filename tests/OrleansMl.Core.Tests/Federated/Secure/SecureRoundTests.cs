@@ -198,16 +198,14 @@ public sealed class SecureRoundTests
     }
 
     [Fact]
-    public void A_step_ends_when_nobody_is_missing_or_its_time_is_over()
+    public void A_step_is_complete_when_nobody_is_missing()
     {
         using var round = new SecureRound(Group(10), 10);
-        var (soon, late) = (TimeSpan.FromSeconds(59), TimeSpan.FromSeconds(60));
-        Assert.False(round.Server.MayClose(SecureStep.Keys, soon));
-        Assert.True(round.Server.MayClose(SecureStep.Keys, late));
+        Assert.False(round.Server.IsComplete(SecureStep.Keys));
         foreach (var device in round.Fleet.Devices)
             round.Server.Apply(SecureStep.Keys, device, round.Fleet[device].Keys());
-        Assert.True(round.Server.MayClose(SecureStep.Keys, soon));
-        Assert.False(round.Server.MayClose(SecureStep.Shares, late));
+        Assert.True(round.Server.IsComplete(SecureStep.Keys));
+        Assert.False(round.Server.IsComplete(SecureStep.Shares));
     }
 
     [Fact]

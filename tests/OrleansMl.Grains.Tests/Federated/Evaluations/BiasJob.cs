@@ -70,6 +70,7 @@ internal sealed class BiasJob(JobWorld world, VersionPackages packages) : IAsync
                 cohort: { size: 1, quorum: 1, deadline_seconds: 86400 }
                 strategy: { type: fedavg }
                 evaluation: { {{evaluation}} }
+                secure: { enabled: false }
                 stop: { rounds: {{rounds}} }
                 promotion: { when: ["{{rule}}"] }
                 """,

@@ -240,7 +240,7 @@ public sealed class RoundStateMachineTests
 
         var job = _host.Machine.CreateSnapshot();
         Assert.Contains("lower cohort.sit_out_rounds to 1", job.Error);
-        Assert.Contains("at least 6 eligible devices", job.Notes!.Single());
+        Assert.Contains("at least 6 eligible devices", job.Notes![^1]);
 
         await _host.CommitAsync(_host.State with { NextSpec = WithPause(job.Spec, 1) });
         await PassAsync(job.Spec.Cohort.Deadline);

@@ -20,24 +20,57 @@ public sealed class StragglerWaitTests
         int? seconds
     )
     {
+        Assert.Equal(
+            seconds,
+            FindEnd(step, _ => devices, quorum, deadline: 3_600) is < 60 and var end ? end : null
+        );
+    }
+
+    [Fact]
+    public void Arrivals_keep_a_full_step_open_for_a_quarter_of_its_timeout() =>
+        Assert.Equal(25, FindEnd(SecureStep.Update, second => second));
+
+    [Theory]
+    [InlineData(0, 360)]
+    [InlineData(500, 515)]
+    [InlineData(600, null)]
+    public void The_first_step_leaves_time_for_the_others_but_waits_for_a_quorum(
+        int trained,
+        int? seconds
+    ) => Assert.Equal(seconds, FindEnd(SecureStep.Keys, second => second < trained ? 7 : 8));
+
+    [Theory]
+    [InlineData(0, 60)]
+    [InlineData(200, 260)]
+    [InlineData(600, 480)]
+    public void Slow_uploads_are_awaited_until_a_step_has_passed_without_one(
+        int uploaded,
+        int seconds
+    ) => Assert.Equal(seconds, FindEnd(SecureStep.Update, second => second < uploaded ? 0 : 5));
+
+    private static int? FindEnd(
+        SecureStep step,
+        Func<int, int> devices,
+        int quorum = 8,
+        int deadline = 600
+    )
+    {
         var plan = RoundPlansTests.Plan(JobWorld.Spec("job"), sampled: 13) with
         {
             Size = 10,
             Quorum = quorum,
         };
         var wait = StragglerWait.For(step, new() { Name = "job", Size = 13 }, plan, members: 13);
-
-        Assert.Equal(seconds, FindEnd(wait, _ => devices));
-    }
-
-    [Fact]
-    public void Arrivals_keep_a_full_step_open_for_a_quarter_of_its_timeout() =>
-        Assert.Equal(25, FindEnd(new(8, 10, TimeSpan.FromMinutes(1)), second => second));
-
-    private static int? FindEnd(StragglerWait wait, Func<int, int> devices) =>
-        Enumerable
-            .Range(0, 60)
-            .Where(second => wait.IsOver(devices(second), TimeSpan.FromSeconds(second)))
+        return Enumerable
+            .Range(0, deadline)
+            .Where(second =>
+                wait.IsOver(
+                    devices(second),
+                    TimeSpan.FromSeconds(second),
+                    TimeSpan.FromSeconds(deadline - second)
+                )
+            )
             .Select(second => (int?)second)
             .FirstOrDefault();
+    }
 }

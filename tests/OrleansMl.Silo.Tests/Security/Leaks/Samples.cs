@@ -143,7 +143,7 @@ internal static class Samples
         ),
         .. For(
             "/federated/jobs$ /federated/jobs/{job}$ /federated/check IFederationGrain",
-            "{ name: $new-id$, model: { start: $model$, register_as: $new-model$ }, evaluation: { dataset: $dataset$ }, cohort: { size: 2 }, stop: { rounds: 1 } }"
+            "{ name: $new-id$, model: { start: $model$, register_as: $new-model$ }, evaluation: { dataset: $dataset$ }, cohort: { size: 3 }, stop: { rounds: 1 } }"
         ),
         .. For("/invocations", $$"""{"dataframe_records":[{{Inputs}}]}"""),
         .. For(

@@ -9,7 +9,7 @@ internal static class AccessTable
     private const string Run =
         """{"config":"{model: $, dataset: $, input_features: all, output_features: [{name: y, type: binary}]}"}""";
     private const string Federated =
-        "{name: $, model: {start: $}, cohort: {size: 2}, stop: {rounds: 1}}";
+        "{name: $, model: {start: $}, cohort: {size: 3}, stop: {rounds: 1}}";
 
     // Reach: "own" resources only; own and "shared" ones; "any" (the result is filtered); "cluster" (no project's role suffices).
     private const string Text = $$$$"""
