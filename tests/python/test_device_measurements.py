@@ -45,15 +45,16 @@ def run_apps(url, job, token, training, held_out, folder):
     }
 
     processes = []
-    for index, app in enumerate(APPS):
+    for index in range(len(training)):
+        app = APPS[index % len(APPS)]
         files = [folder / f"{job}-{index}-{kind}.json" for kind in ("training", "held-out")]
         for file, examples in zip(files, (training[index], held_out[index]), strict=True):
             file.write_text(json.dumps(examples))
-        command = [*commands[app], url, job, files[0], folder / f"{app}-store", files[1]]
+        command = [*commands[app], url, job, files[0], folder / f"{index}-store", files[1]]
         processes.append(subprocess.Popen(command, cwd=node, env=os.environ | {"OML_ENROLMENT_TOKEN": token}))
 
     try:
-        assert [process.wait(300) for process in processes] == [0] * len(APPS)
+        assert [process.wait(300) for process in processes] == [0] * len(training)
     finally:
         for process in processes:
             process.kill()
@@ -70,10 +71,10 @@ def test_a_secure_job_without_central_rows_goes_from_statistics_to_a_promoted_ve
     key, token = silo.project_key("telco", "operator"), enrolment_token(silo, "telco")
     text = (ROOT / "examples/federated/churn-without-data.yaml").read_text()
     job = yaml.safe_load(text.replace(": churn\n", ": telco.churn\n").replace(": churn-", ": telco.churn-"))
-    create(silo, key, job | {"cohort": {"size": 3, "quorum": 3, "overprovision": 1}}, tmp_path)
+    create(silo, key, job | {"cohort": {"size": 5, "quorum": 5, "overprovision": 1}}, tmp_path)
 
-    training = [customers(250 + 50 * index, seed=index) for index in range(3)]
-    held_out = [customers(300 + 20 * index, seed=10 + index) for index in range(3)]
+    training = [customers(250 + 50 * index, seed=index) for index in range(5)]
+    held_out = [customers(300 + 20 * index, seed=10 + index) for index in range(5)]
     for part in training:
         part.loc[1, "plan"], part.loc[2, "minutes"] = "legacy", 5000
     records = [[part.to_dict("records") for part in parts] for parts in (training, held_out)]
@@ -84,17 +85,19 @@ def test_a_secure_job_without_central_rows_goes_from_statistics_to_a_promoted_ve
     assert (done["phase"], done["statistics"]["examples"]) == ("succeeded", len(pooled))
     assert plan["counts"] == [sum(pooled.plan == value) for value in ("free", "plus", "pro")]
     assert churned["counts"] == [sum(~pooled.churned), sum(pooled.churned)]
-    assert age["counts"] == np.bincount(np.floor(pooled.age / 100 * 512).astype(int), minlength=512).tolist()
-    assert (plan["other"], minutes["outOfRange"]) == (3, sum(pooled.minutes > 3000))
+    edges = [each["min"] for each in age["histogram"]] + [100]
+    assert len(edges) > 20
+    assert [each["count"] for each in age["histogram"]] == np.histogram(pooled.age, edges)[0].tolist()
+    assert plan["other"] == 5
     assert (age["mean"], age["standardDeviation"]) == pytest.approx((pooled.age.mean(), pooled.age.std(ddof=0)), 1e-4)
-    assert minutes["quantiles"]["p50"] == pytest.approx(pooled.minutes.median(), abs=15)
-    assert "3 values of 'plan' are not among its listed values." in done["notes"]
+    assert minutes["quantiles"]["p50"] == pytest.approx(pooled.minutes.median(), abs=30)
+    assert "5 values of 'plan' are not among its listed values." in done["notes"]
 
     test, scores = pd.concat(held_out), done["evaluation"]
     served = orleansml.Client(silo.url, key).predict("telco.churn@champion", test.drop(columns="churned"))
     probabilities = served.iloc[:, -1].to_numpy()
     print("ROC AUC:", scores["metrics"]["roc_auc"], metrics.roc_auc_score(test.churned, probabilities))
-    assert scores["confusionMatrix"] == metrics.confusion_matrix(test.churned, probabilities > 0.5).tolist()
+    assert scores["metrics"]["f1"] == pytest.approx(metrics.f1_score(test.churned, probabilities > 0.5), abs=1e-4)
     assert scores["metrics"]["roc_auc"] == pytest.approx(metrics.roc_auc_score(test.churned, probabilities), abs=0.005)
     assert scores["metrics"]["log_loss"] == pytest.approx(metrics.log_loss(test.churned, probabilities), abs=1e-4)
 

@@ -79,7 +79,7 @@ def test_inputs_that_repeat_each_other_do_not_diverge(silo):
 
 
 @pytest.mark.parametrize("trainer", [{"epochs": 1, "max_steps": 1}, {}], ids=["untrained", "trained"])
-def test_a_linear_version_opts_in_with_one_key(silo, fares, trainer):
+def test_a_job_from_a_linear_version_gets_newton(silo, fares, trainer):
     name = f"linear-{len(trainer)}"
     features = [{"name": column, "type": "number"} for column in ("hour", "km")] + [
         {"name": "zone0", "type": "category"}
@@ -88,9 +88,72 @@ def test_a_linear_version_opts_in_with_one_key(silo, fares, trainer):
     fares.client.import_dataset(name, fares.table.train)
     fares.client.train({"model": name, "dataset": name} | config, progress=False)
 
-    fares.federated(1, seed=1, size=30, start=name)
-    assert any("strategy: { type: newton }" in note for note in snapshot(silo, fares.job)["notes"])
-    assert fares.federated(6, seed=1, size=30, start=name, strategy={"type": "newton"}) > 0.88
+    assert fares.federated(6, seed=1, size=30, start=name) > 0.88
+    assert snapshot(silo, fares.job)["spec"]["strategy"]["type"] == "newton"
+
+
+def amounts(name, target, users=200, spread=1):
+    """Each user has ten log-normal amounts with the median 33."""
+    random = np.random.default_rng(0)
+    rows = pd.DataFrame({"amount": random.lognormal(math.log(33), spread, 10 * users)})
+    return pick(name, rows, pd.Series(rows.index % users), pd.Series(target(np.log(rows.amount), random)), "amount")
+
+
+def test_a_linear_version_learns_a_rare_class_from_a_long_tail_as_well_as_features_do(silo):
+    def target(logs, random):
+        return np.where(random.logistic(1.2 * logs - 9.3) > 0, "fraud", "fine")
+
+    subject = Subject(silo, amounts("fraud", target, users=400, spread=2))
+    config = {
+        "input_features": [{"name": "amount", "type": "number"}],
+        "output_features": [{"name": "y", "type": "category"}],
+        "trainer": {"epochs": 1, "max_steps": 1},
+    }
+    subject.client.train({"model": "fraud", "dataset": "fraud"} | config, progress=False)
+
+    assert subject.federated(10, seed=1, start="fraud") > subject.federated(10, seed=1) - 0.02 > 0.2
+
+
+def test_generous_ranges_cost_no_accuracy_and_an_input_can_be_omitted(silo):
+    subject = Subject(silo, amounts("spent", lambda logs, random: 10 * logs + random.normal(size=len(logs))))
+    model = declare(subject.table)
+    for feature in (*model["input_features"], *model["output_features"]):
+        feature |= {"min": -1e6, "max": 1e6}
+    model["input_features"].append({"name": "tip", "type": "number", "min": 0, "max": 9})
+
+    # An RMSE of 1.26, where a constant has 10.
+    assert subject.federated(5, seed=1, model=model) > 0.984
+
+    tensor = {"name": "amount", "datatype": "FP32", "shape": [2, 1], "data": [20, 100]}
+    status, response = silo.http("POST", f"/v2/models/{subject.job}/infer", {"inputs": [tensor]})
+    assert status == 200, response
+    assert response["outputs"][0]["data"] == pytest.approx([30, 46], abs=1)
+
+
+def test_a_private_job_predicts_the_mean_of_a_target_that_is_mostly_zero(silo):
+    def target(logs, random):
+        return np.exp(logs) * (random.random(len(logs)) < 0.1)
+
+    subject = Subject(silo, amounts("claimed", target, users=600))
+    privacy = {"type": "central", "mechanism": "ftrl", "epsilon": 8}
+    subject.federated(12, seed=1, size=200, cohort={"sit_out_rounds": 1}, privacy=privacy)
+
+    rows = subject.table.train
+    predicted = subject.client.predict(subject.job, rows[["amount"]]).prediction
+    assert predicted.mean() == pytest.approx(rows.y.mean(), rel=0.15)
+
+
+def test_an_unknown_metric_is_rejected_at_submission_and_in_a_change(silo):
+    job = {"name": "typo", "model": MODEL, "evaluation": {"source": "devices"}, "stop": {"rounds": 1}}
+    wrong = job | {"promotion": {"when": ["acuracy > 0.7"]}}
+
+    rejections = [silo.http("POST", "/api/v1/federated/jobs", wrong)]
+    assert silo.http("POST", "/api/v1/federated/jobs", job)[0] == 202
+    rejections.append(silo.http("PUT", "/api/v1/federated/jobs/typo", wrong))
+    silo.oml("federated-job", "cancel", "typo")
+
+    for status, body in rejections:
+        assert (status, "did you mean" in str(body)) == (400, True), body
 
 
 def test_a_private_job_learns_and_an_independent_accountant_confirms_its_epsilon(silo):
@@ -212,7 +275,7 @@ def test_a_masked_job_has_the_plain_jobs_model_and_survives_one_absurd_value(sil
 
     assert plain.accuracy(test) > 0.8
     np.testing.assert_allclose(masked.probabilities(test), plain.probabilities(test), atol=0.002)
-    assert any("1 values of 'x' are outside" in note for note in snapshot(silo, masked.name)["notes"])
+    assert not any("'x' are outside" in note for note in snapshot(silo, masked.name)["notes"])
 
 
 def test_a_long_job_follows_a_reversed_habit(silo, tmp_path):

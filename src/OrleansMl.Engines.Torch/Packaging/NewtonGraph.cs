@@ -143,6 +143,8 @@ internal sealed class NewtonGraph
 
         // The sum over √rows has a similar length on devices with few and with many examples.
         var r = Apply("Div", residuals, Apply("Sqrt", Apply("Mul", _rows, _layout.Twins)));
+        var counted = Apply("Min", _rows, StandardizedFeatures.MaxBiasRows);
+        var bias = Apply("Mul", Sum(r, axis: 0), Apply("Sqrt", Apply("Div", counted, _rows)));
         Dictionary<string, string> means = [];
         if (_layout.Numbers.Count > 0)
         {
@@ -162,7 +164,7 @@ internal sealed class NewtonGraph
         }
 
         means[_layout.Weights] = SumProducts(r, features);
-        return ClipSeparately(Sum(r, axis: 0), means, standard.ClipNorm);
+        return ClipSeparately(bias, means, standard.ClipNorm);
     }
 
     /// <summary>
@@ -179,20 +181,34 @@ internal sealed class NewtonGraph
         var excess = Apply("Div", LengthOf([scaled]), StandardizedFeatures.MaxBiasLength);
         var clipped = Apply("Div", scaled, Apply("Max", excess, 1));
 
-        var remainder = Apply("Sqrt", Apply("Sub", _graph.Floats([], 1), SquaresOf(clipped)));
+        Dictionary<string, string> own = new() { [_layout.Biases] = clipped };
+        if (StandardizedFeatures.TailOf(_layout.Head) is > 0 and var tail)
+        {
+            var cut = Apply(
+                "Div",
+                Apply("Sub", scaled, clipped),
+                tail * StandardizedFeatures.BiasScale
+            );
+            own[NewtonLayout.Tail] = Apply(
+                "Mul",
+                Clip(cut, -1, 1),
+                StandardizedFeatures.MaxTailLength
+            );
+        }
+
+        var remainder = Apply("Sqrt", Apply("Sub", _graph.Floats([], 1), SquaresOf(own.Values)));
         var divisor = Apply("Max", Apply("Div", LengthOf(others.Values), remainder), clipNorm);
-        var gradients = others.ToDictionary(
-            other => other.Key,
-            other => Apply("Div", other.Value, divisor)
-        );
-        gradients[_layout.Biases] = clipped;
-        return gradients;
+        foreach (var (name, gradient) in others)
+            own[name] = Apply("Div", gradient, divisor);
+        return own;
     }
 
-    private string LengthOf(IEnumerable<string> tensors) =>
-        Apply("Sqrt", tensors.Select(SquaresOf).Aggregate((sum, next) => Apply("Add", sum, next)));
+    private string LengthOf(IEnumerable<string> tensors) => Apply("Sqrt", SquaresOf(tensors));
 
-    private string SquaresOf(string x) => Apply("ReduceSum", Apply("Mul", x, x));
+    private string SquaresOf(IEnumerable<string> tensors) =>
+        tensors
+            .Select(x => Apply("ReduceSum", Apply("Mul", x, x)))
+            .Aggregate((sum, next) => Apply("Add", sum, next));
 
     /// <summary>Returns a weighted sum of each block's features, rows × blocks.</summary>
     private string Combine(

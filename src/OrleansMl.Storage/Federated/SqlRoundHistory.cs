@@ -28,7 +28,11 @@ internal sealed class SqlRoundHistory(Database database) : IRoundHistory
             "read rounds",
             "SELECT record FROM oml_federated_round WHERE job = @job AND round >= @from ORDER BY round LIMIT @limit",
             row =>
-                AmplifiedEpsilonUpgrade.Restate(DatabaseText.Parse<RoundRecord>(row.GetString(0))),
+                DeviceStatisticsUpgrade.Restate(
+                    AmplifiedEpsilonUpgrade.Restate(
+                        DatabaseText.Parse<RoundRecord>(row.GetString(0))
+                    )
+                ),
             cancellationToken,
             ("job", job),
             ("from", from),

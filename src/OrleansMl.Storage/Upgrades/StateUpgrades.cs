@@ -19,6 +19,7 @@ internal static class StateUpgrades
         ("DatasetVersionState", DatasetEncodingUpgrade.Apply),
         ("FederatedJobState", FederatedRoundUpgrade.Apply),
         ("FederatedJobState", AmplifiedEpsilonUpgrade.Apply),
+        ("FederatedJobState", DeviceStatisticsUpgrade.Apply),
         ("ModelTrafficState", CanaryRollbackUpgrade.Apply),
         ("ModelVersionState", RejectedPromotionUpgrade.Apply),
         ("WorkPoolState", WorkPoolUpgrade.Apply),

@@ -87,6 +87,10 @@ public static class MeasurementLayout
             squares += scoring.Compared is null ? model : (2 * model) + 1;
         }
 
+        // Only the header and a number's moments can be smaller than their indicators.
+        if (measurement.Indicators > 0)
+            squares *= 4;
+
         return RoundingMargin
             * Math.Sqrt((squares * measurement.MaxExamples * measurement.MaxExamples) + 1);
     }

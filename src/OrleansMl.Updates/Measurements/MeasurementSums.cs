@@ -87,6 +87,9 @@ public sealed class MeasurementSums
                 _sums[at + ScoreByExamples] = scale * _sums[at + Score] * Chosen.Count;
             }
         }
+
+        for (var i = 0; i < _measurement.Indicators; i++)
+            _sums[^(_measurement.Indicators - i)] = _sums[i] == 0 ? 0 : 1;
         return Array.ConvertAll(_sums, sum => (float)sum);
     }
 

@@ -197,7 +197,19 @@ public sealed class FlCommandTests
                 Min = 0,
                 Max = 90,
             },
-            Counts = [0, 30, 2],
+            Counts = [32],
+            Histogram =
+            [
+                .. ((int[])[0, 30, 2]).Select(
+                    (count, i) =>
+                        new FederatedBin
+                        {
+                            Min = 30 * i,
+                            Max = 30 * (i + 1),
+                            Count = count,
+                        }
+                ),
+            ],
             Mean = 45,
         };
         gateway.OnJson(

@@ -26,11 +26,11 @@ public sealed class MeasurementTests(ITestOutputHelper output)
     };
 
     [Theory]
-    [InlineData(0, 0, 0)]
+    [InlineData(0, 0, 10)]
     [InlineData(2_000, 0, 400)]
     [InlineData(1, 0, 10)]
     [InlineData(-30, 100, 10)]
-    public void Synthetic_rows_have_missing_values_unless_the_statistics_rule_them_out(
+    public void Synthetic_rows_have_missing_values_because_statistics_can_hide_them(
         int missing,
         int margin,
         int rows
@@ -198,6 +198,22 @@ public sealed class MeasurementTests(ITestOutputHelper output)
             hasNote,
             MeasuredEvaluation.Compute(sums).Notes.Any(note => note.Contains("rmse_high"))
         );
+    }
+
+    [Fact]
+    public void A_noisy_matrix_that_contradicts_the_accuracy_is_left_out()
+    {
+        var sums = Sum(Binary, [.. Enumerable.Range(0, 100).Select(i => (i % 2.0, i % 2.0))]) with
+        {
+            Noise = 5,
+        };
+        Assert.Equal(50, MeasuredEvaluation.Compute(sums).Own.ConfusionMatrix[1][1]);
+
+        sums.Values[MeasurementLayout.Header + MeasurementLayout.Score] = -3;
+        var result = MeasuredEvaluation.Compute(sums);
+
+        Assert.Empty(result.Own.ConfusionMatrix);
+        Assert.Contains(result.Notes, note => note.Contains("confusion matrix"));
     }
 
     [Fact]

@@ -12,7 +12,8 @@ public sealed class FederatedDefaultsTests(ParcelsSilo silo)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("from-version", "start: late@1")]
+    // With a training graph, a job from this linear version would get newton.
+    [InlineData("from-version", "start: late@1, graph: false")]
     [InlineData(
         "from-config",
         $"config: '{{ model: from-config, {ParcelsSilo.ParcelTask}, trainer: {{ max_steps: 1 }} }}'"

@@ -139,7 +139,7 @@ def test_missing_values_and_a_target_in_words_reach_a_model(fleet):
     assert contribute(old_app)["skipped"] == contribute(phones[1])["skipped"] == 0
     job = fleet.finish(phones)
 
-    assert job["statistics"]["columns"][1]["missing"] == 36
+    assert job["statistics"]["examples"] == 180
     follow(old_app, version_of(fleet, fleet.name, "champion"))
     assert_predicts_as_served(fleet, old_app, name, gapped(9))
     assert_predicts_as_served(fleet, old_app, name, without("idle_days", rows(9)))

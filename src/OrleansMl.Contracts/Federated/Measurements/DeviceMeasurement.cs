@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Federated;
 
@@ -26,4 +27,9 @@ public sealed record DeviceMeasurement
     /// <summary>In an evaluation round, how to score the held-out examples; otherwise null.</summary>
     [Id(3)]
     public DeviceScoring? Scoring { get; init; }
+
+    /// <summary>The number of sums at the end that the device replaces: each becomes 1 if its counterpart among as many first sums is not 0.</summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Indicators { get; init; }
 }

@@ -2,7 +2,10 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The statistics of one column of the devices' examples. With privacy noise, counts can be fractional or negative.</summary>
+/// <summary>
+/// The statistics of one column of the devices' examples. With privacy noise, counts can be fractional or negative. Without it, a count is 0
+/// unless <see cref="FederatedStatistics.MinDevices"/> contributed to it.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FederatedColumn")]
 public sealed record FederatedColumn
@@ -11,7 +14,10 @@ public sealed record FederatedColumn
     [Id(0)]
     public required StatisticsColumn Column { get; init; }
 
-    /// <summary>The number of examples in each bin of a number, or with each value of a category.</summary>
+    /// <summary>
+    /// The number of examples with each value of a category. For a number, those in equally wide bins: the declared ones with privacy noise,
+    /// and otherwise a single one. Use its <see cref="Histogram"/> instead.
+    /// </summary>
     [Id(1)]
     public required IReadOnlyList<double> Counts { get; init; }
 
@@ -27,7 +33,7 @@ public sealed record FederatedColumn
     [Id(4)]
     public double OutOfRange { get; init; }
 
-    /// <summary>A number's mean; null for a category, or if there are no values.</summary>
+    /// <summary>A number's mean; null for a category, or if too few devices have values.</summary>
     [Id(5)]
     public double? Mean { get; init; }
 
@@ -44,4 +50,8 @@ public sealed record FederatedColumn
     [Id(8)]
     public IReadOnlyDictionary<string, ConfidenceInterval> Intervals { get; init; } =
         new Dictionary<string, ConfidenceInterval>();
+
+    /// <summary>A number's bins in ascending order, which cover its range and differ in width. Empty for a category, or if too few devices have values.</summary>
+    [Id(9)]
+    public IReadOnlyList<FederatedBin> Histogram { get; init; } = [];
 }

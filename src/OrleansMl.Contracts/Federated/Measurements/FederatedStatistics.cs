@@ -16,4 +16,8 @@ public sealed record FederatedStatistics
     /// <summary>The columns, in the order of the job's definition.</summary>
     [Id(2)]
     public required IReadOnlyList<FederatedColumn> Columns { get; init; }
+
+    /// <summary>The fewest devices that contributed to any count of a column that is not 0. It is 1 if privacy noise protects the counts.</summary>
+    [Id(3)]
+    public int MinDevices { get; init; }
 }

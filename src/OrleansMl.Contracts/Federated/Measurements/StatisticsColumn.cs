@@ -25,11 +25,11 @@ public sealed record StatisticsColumn
     [Range(-1e15, 1e15)]
     public double? Max { get; init; }
 
-    /// <summary>The number of equally wide bins of a number's histogram.</summary>
+    /// <summary>The number of equally wide bins in which devices count a number; null for bins that get finer towards 0.</summary>
     [Id(3)]
     [Key(
-        "The number of equally wide bins of a number's histogram.",
-        Unset = "200, or 20 with differential privacy"
+        "The number of equally wide bins in which devices count a number.",
+        Unset = "200, or 20 with differential privacy, and finer ones towards 0"
     )]
     [Range(1, 2_000)]
     public int? Bins { get; init; }

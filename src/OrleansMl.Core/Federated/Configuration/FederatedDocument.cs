@@ -57,6 +57,10 @@ public sealed record FederatedDocument : IUsesResources
     /// <summary>Whether the definition sets the devices' learning rate.</summary>
     public bool NamesLearningRate { get; private init; }
 
+    /// <summary>The keys of the definition that the strategy <c>newton</c> would set itself.</summary>
+    internal IReadOnlyList<FederatedProblem> NewtonProblems =>
+        [.. NewtonRules.FindOwnKeys(Places.ContainsKey)];
+
     /// <summary>Reads a definition.</summary>
     /// <exception cref="InvalidInputException">The definition is invalid. The message lists each error on its own line, with line, column and key.</exception>
     public static FederatedDocument Parse(string text) =>

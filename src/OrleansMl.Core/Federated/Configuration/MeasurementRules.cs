@@ -128,7 +128,7 @@ internal static class MeasurementRules
         }
 
         if (
-            MeasurementPlans.ForStatistics(spec).Length
+            MeasurementPlans.ForDeclaredColumns(spec).Length
             is > MeasurementPlans.MaxStatisticsLength
                 and var length
         )

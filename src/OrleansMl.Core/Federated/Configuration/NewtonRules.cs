@@ -92,7 +92,7 @@ public static class NewtonRules
             ];
     }
 
-    private static IEnumerable<FederatedProblem> FindConflicts(FederatedSpec spec)
+    internal static IEnumerable<FederatedProblem> FindConflicts(FederatedSpec spec)
     {
         (string Key, bool IsSet, string Reason)[] settings =
         [

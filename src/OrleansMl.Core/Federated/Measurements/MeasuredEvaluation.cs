@@ -74,28 +74,18 @@ public sealed record MeasuredEvaluation(
             intervals[name] = proportions.Widen(name, metrics[name], interval);
         }
 
-        var classes = Enumerable.Range(0, model.Classes).ToList();
         return new Evaluation
         {
             Split = "test",
-            Examples = ToCount(sums.Examples),
+            Examples = (long)Math.Max(0, Math.Round(sums.Examples)),
             Metrics = metrics,
             Baseline = model.ComputeConstant(sums.Values),
             Labels = model.Scoring.Classes,
-            ConfusionMatrix =
-            [
-                .. classes.Select(actual =>
-                    classes.ConvertAll(predicted =>
-                        ToCount(model.Confusion(sums.Values, actual, predicted))
-                    )
-                ),
-            ],
+            ConfusionMatrix = ConfusionCounts.Of(sums, model, metrics),
             ConfidenceIntervals = intervals,
             IntervalMethod =
                 $"account for the devices that hold the examples{(sums.Noise > 0 ? ", and for the privacy noise" : "")}",
         };
-
-        static long ToCount(double sum) => (long)Math.Max(0, Math.Round(sum));
     }
 
     private static (double Min, double Max) RangeOf(string metric, DeviceScoring scoring) =>
@@ -163,6 +153,8 @@ public sealed record MeasuredEvaluation(
             is [_, ..] undefined
         )
             yield return $"The held-out examples do not define {string.Join(", ", undefined)}, for example because they have only one class.";
+        if (model.Classes > 0 && scores.ConfusionMatrix.Count == 0)
+            yield return ConfusionCounts.ExplainAbsence(sums);
         if (sums.Devices < MinDevices)
             yield return $"Only {sums.Devices} devices were evaluated, so the intervals may be too narrow for other devices.";
         if (

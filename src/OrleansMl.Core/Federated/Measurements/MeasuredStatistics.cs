@@ -4,153 +4,243 @@ using static OrleansMl.Updates.Measurements.MeasurementLayout;
 
 namespace OrleansMl.Core.Federated.Measurements;
 
-/// <summary>Computes column statistics from the devices' sums.</summary>
+/// <summary>
+/// Computes column statistics from the devices' sums. Nothing else reads those sums, and the result holds only what may be shown, so all that
+/// is derived from it may be shown too.
+/// </summary>
 public static class MeasuredStatistics
 {
+    /// <summary>With noise, a range holds all values unless this many standard deviations of them lie outside it.</summary>
+    private const double MinOutside = 2.5;
+
     private static readonly int[] Percentiles = [5, 25, 50, 75, 95];
 
     public static (FederatedStatistics Statistics, IReadOnlyList<string> Notes) Compute(
         MeasuredSums sums
     )
     {
-        List<FederatedColumn> columns = [];
-        var at = Header;
-        foreach (var column in sums.Plan.Columns!)
+        var disclosure = sums.Noise > 0 ? null : Disclosure.Of(sums);
+        var entries = CountedColumn.Of(sums).ToList();
+        var statistics = new FederatedStatistics
         {
-            var own = sums.Values[at..(at + LengthOf(column))];
-            at += own.Length;
-            var counted = new FederatedColumn
-            {
-                Column = column,
-                Missing = own[Missing],
-                Other = own[Other],
-                Counts = own[(column.Min is null ? Values : Histogram)..],
-            };
-            columns.Add(
-                column.Min is null
-                    ? counted
-                    : DescribeNumber(counted, own[Moments..Histogram], sums)
-            );
-        }
+            Examples = sums.Examples,
+            CountMargin = MeasuredSums.Z * sums.Noise,
+            MinDevices = disclosure is null ? 1 : Disclosure.MinDevices,
+            Columns = entries.ConvertAll(ranges =>
+                disclosure is null ? DescribeNoisy(ranges, sums) : Describe(ranges, disclosure)
+            ),
+        };
 
-        return (
-            new FederatedStatistics
-            {
-                Examples = sums.Examples,
-                CountMargin = MeasuredSums.Z * sums.Noise,
-                Columns = columns,
-            },
-            [
-                .. sums.FindNotes(MeasurementPlans.Statistics),
-                .. columns.SelectMany(column => FindNotes(column, sums)),
-            ]
+        List<string> notes = [.. sums.FindNotes(MeasurementPlans.Statistics)];
+        if (disclosure is not null && sums.Devices < Disclosure.MinDevices)
+            notes.Add(
+                $"Only {sums.Devices} devices were counted, and statistics show nothing that fewer than {Disclosure.MinDevices} contributed. A model gets its scaling from the declared ranges."
+            );
+        else
+            foreach (var (column, ranges) in statistics.Columns.Zip(entries))
+                notes.AddRange(FindNotes(column, ranges[0], sums, disclosure));
+        return (statistics, notes);
+    }
+
+    /// <summary>Returns what may be shown of complete counts in the declared bins, if nothing is known about the devices' sizes.</summary>
+    public static FederatedStatistics Restate(FederatedStatistics statistics, int devices) =>
+        statistics with
+        {
+            MinDevices = statistics.CountMargin > 0 ? 1 : Disclosure.MinDevices,
+            Columns = [.. statistics.Columns.Select(each => Restate(each, statistics, devices))],
+        };
+
+    private static FederatedColumn Restate(
+        FederatedColumn column,
+        FederatedStatistics statistics,
+        int devices
+    )
+    {
+        if (statistics.CountMargin > 0)
+            return column with { Histogram = JoinedHistogram.OfEqualBins(column) };
+
+        double[] moments = column.Column.Min is null ? [] : [column.OutOfRange, 0, 0];
+        double[] sums = [column.Missing, column.Other, .. moments, .. column.Counts];
+        return Describe(
+            [new(column.Column, sums, new double[sums.Length])],
+            Disclosure.OfTotal(statistics.Examples, devices),
+            (column.Mean ?? 0, column.StandardDeviation ?? 0)
         );
     }
 
-    /// <summary>Returns the value below which a fraction of a number's values lie, assuming that they fill each bin evenly.</summary>
-    internal static double Quantile(FederatedColumn column, double fraction) =>
-        Locate(column, fraction * column.Counts.Sum());
-
-    private static FederatedColumn DescribeNumber(
-        FederatedColumn column,
-        double[] moments,
-        MeasuredSums sums
+    private static FederatedColumn Describe(
+        List<CountedColumn> ranges,
+        Disclosure disclosure,
+        (double Mean, double Deviation)? moments = null
     )
     {
-        column = column with { OutOfRange = moments[0] };
+        var declared = ranges[0];
+        if (declared.Column.Min is null)
+            return Count(declared.Column, disclosure.Suppress(declared.Sums, declared.Devices));
+
+        // A device with values has a sum of squares, unless all are the center of the range.
+        var count = declared.Bins.Sum();
+        var devices = ranges.Max(range => range.Devices[(Moments + 2)..].Max());
+        var column = Count(
+            declared.Column,
+            disclosure.Suppress(
+                [.. declared.Sums[..Values], count],
+                [.. declared.Devices[..Values], devices]
+            )
+        );
+        if (column.Counts[0] == 0)
+            return column;
+
+        var bins = new JoinedHistogram(declared.Column, ranges, count, _ => true).Merge(disclosure);
+        var counts = Disclosure.Spread([.. bins.Select(bin => bin.Count)], column.Counts[0]);
+
+        // Subtracted from an outer bin, the values out of range must not leave a count that may not be shown.
+        var showsOutside =
+            disclosure.Allows(declared.OutOfRange, declared.Devices[Moments])
+            && ((double[])[counts[0], counts[^1], counts[0] + counts[^1]]).All(outer =>
+                outer <= declared.OutOfRange || disclosure.Allows(outer - declared.OutOfRange)
+            );
+        var (mean, deviation) = moments
+            ?? ranges[FindNarrowest(ranges, noise: 0)].FindMoments(count);
+        return AddQuantiles(
+            column with
+            {
+                OutOfRange = showsOutside ? declared.OutOfRange : 0,
+                Mean = mean,
+                StandardDeviation = deviation,
+                Histogram = [.. bins.Zip(counts, (bin, own) => bin with { Count = own })],
+            },
+            new() { Low = mean, High = mean },
+            noise: 0
+        );
+    }
+
+    private static FederatedColumn DescribeNoisy(List<CountedColumn> ranges, MeasuredSums sums)
+    {
+        var declared = ranges[0];
+        var column = Count(declared.Column, declared.Sums);
+        if (declared.Column.Min is null)
+            return column;
+
+        column = column with { Counts = declared.Bins, OutOfRange = declared.OutOfRange };
         var count = sums.Examples - column.Missing - column.Other;
         if (!sums.IsEvident(count))
             return column;
 
-        var min = column.Column.Min!.Value;
-        var max = column.Column.Max!.Value;
-        var radius = (max - min) / 2;
-        var scaled = Math.Clamp(moments[1] / count, -1, 1);
-        var mean = min + (radius * (1 + scaled));
+        // Wider ranges hold only noise, and so do narrower ones without values.
+        var level = FindNarrowest(ranges, sums.Noise);
+        var narrowest = ranges[level];
+        List<CountedColumn> used =
+        [
+            narrowest,
+            .. ranges.Skip(level + 1).TakeWhile(range => sums.IsEvident(count - range.OutOfRange)),
+        ];
+        var histogram = new JoinedHistogram(declared.Column, used, count, range =>
+            ReferenceEquals(range, narrowest)
+            || range.Bins[..^1].Skip(range.Min < 0 ? 1 : 0).Any(sums.IsEvident)
+        );
+        var (mean, deviation) = narrowest.FindMoments(count);
 
-        // The count is the difference of three noisy sums.
+        // Noise can hide a few large values, so the interval is that of the declared range. The count is the difference of three noisy sums.
+        var radius = (declared.Max - declared.Min) / 2;
+        var unclipped = declared.FindMoments(count).Mean;
+        var scaled = ((unclipped - declared.Min) / radius) - 1;
         var margin =
             MeasuredSums.Z * radius * sums.Noise * Math.Sqrt(1 + (3 * scaled * scaled)) / count;
-        Dictionary<string, ConfidenceInterval> intervals = new()
+        var interval = MeasuredSums.Interval(unclipped, margin, declared.Min, declared.Max);
+        return AddQuantiles(
+            column with
+            {
+                Mean = mean,
+                StandardDeviation = deviation,
+                Histogram = histogram.ToBins(),
+            },
+            new() { Low = Math.Min(mean, interval.Low), High = Math.Max(mean, interval.High) },
+            sums.Noise
+        );
+    }
+
+    private static FederatedColumn Count(StatisticsColumn column, double[] sums) =>
+        new()
         {
-            ["mean"] = MeasuredSums.Interval(mean, margin, min, max),
+            Column = column,
+            Missing = sums[Missing],
+            Other = sums[Other],
+            Counts = sums[Values..],
         };
-        foreach (var percentile in Percentiles)
-            intervals[$"p{percentile:00}"] = QuantileInterval(
-                column,
-                percentile / 100.0,
-                sums.Noise
-            );
+
+    /// <summary>Returns the index of the narrowest range that holds all values, or else that of the declared one.</summary>
+    private static int FindNarrowest(List<CountedColumn> ranges, double noise) =>
+        Math.Max(0, ranges.FindLastIndex(range => range.OutOfRange <= MinOutside * noise));
+
+    private static FederatedColumn AddQuantiles(
+        FederatedColumn column,
+        ConfidenceInterval ofMean,
+        double noise
+    )
+    {
+        var quantiles = BinnedQuantiles.Of(column, isNoisy: noise > 0);
+        Dictionary<string, ConfidenceInterval> intervals = new() { ["mean"] = ofMean };
+        foreach (var p in Percentiles)
+            intervals[$"p{p:00}"] = QuantileInterval(column.Histogram, p / 100.0, noise);
 
         return column with
         {
-            Mean = mean,
-            StandardDeviation =
-                radius * Math.Sqrt(Math.Clamp((moments[2] / count) - (scaled * scaled), 0, 1)),
-            Quantiles = Percentiles.ToDictionary(p => $"p{p:00}", p => Quantile(column, p / 100.0)),
+            Quantiles = Percentiles.ToDictionary(p => $"p{p:00}", p => quantiles.Find(p / 100.0)),
             Intervals = intervals,
         };
     }
 
     /// <summary>Returns the bins in which the quantile may lie, given the noise in the counts below and above each bin's edge.</summary>
     private static ConfidenceInterval QuantileInterval(
-        FederatedColumn column,
+        IReadOnlyList<FederatedBin> bins,
         double fraction,
         double noise
     )
     {
-        var counts = column.Counts;
-        var total = column.Counts.Sum();
+        var total = bins.Sum(bin => bin.Count);
         var low = 0;
-        var high = 1;
+        var high = 0;
         var below = 0.0;
-        for (var edge = 1; edge < counts.Count; edge++)
+        for (var edge = 1; edge < bins.Count; edge++)
         {
-            below += counts[edge - 1];
+            below += bins[edge - 1].Count;
             var excess = below - (fraction * total);
             var margin =
                 MeasuredSums.Z
                 * noise
                 * Math.Sqrt(
-                    (edge * Math.Pow(1 - fraction, 2))
-                        + ((counts.Count - edge) * fraction * fraction)
+                    (edge * Math.Pow(1 - fraction, 2)) + ((bins.Count - edge) * fraction * fraction)
                 );
             if (excess < -margin && low == edge - 1)
                 low = edge;
             if (excess <= margin)
-                high = edge + 1;
+                high = edge;
         }
 
-        return new()
-        {
-            Low = EdgeOf(column, low),
-            High = EdgeOf(column, high < low + 1 ? low + 1 : high),
-        };
+        return new() { Low = bins[low].Min, High = bins[Math.Max(low, high)].Max };
     }
 
-    private static double Locate(FederatedColumn column, double rank)
-    {
-        var below = 0.0;
-        foreach (var (bin, count) in column.Counts.Index())
-        {
-            if (count > 0 && below + count >= rank)
-                return EdgeOf(column, bin + Math.Clamp((rank - below) / count, 0, 1));
-            below += count;
-        }
-        return column.Column.Max!.Value;
-    }
-
-    internal static double EdgeOf(FederatedColumn column, double bin) =>
-        double.Lerp(column.Column.Min!.Value, column.Column.Max!.Value, bin / column.Counts.Count);
-
-    private static IEnumerable<string> FindNotes(FederatedColumn column, MeasuredSums sums)
+    private static IEnumerable<string> FindNotes(
+        FederatedColumn column,
+        CountedColumn counted,
+        MeasuredSums sums,
+        Disclosure? disclosure
+    )
     {
         var declared = column.Column;
         if (sums.IsEvident(column.Missing) && !sums.IsEvident(sums.Examples - column.Missing))
-            yield return $"No example has a value in the column '{declared.Name}'. Check its name.";
+            yield return $"Few or no devices have a value in the column '{declared.Name}'. Check its name.";
         if (sums.IsEvident(column.Other))
             yield return $"{column.Other:N0} values of '{declared.Name}' are {(declared.Min is null ? "not among its listed values" : "not numbers")}.";
-        if (sums.IsEvident(column.OutOfRange))
-            yield return $"{column.OutOfRange:N0} values of '{declared.Name}' are outside its range of {declared.Min} to {declared.Max}, and count as the nearest end.";
+
+        var hasOutside =
+            declared.Min is not null
+            && (
+                disclosure?.Allows(counted.OutOfRange, counted.Devices[Moments])
+                ?? sums.IsEvident(counted.OutOfRange)
+            );
+        if (hasOutside)
+            yield return $"{(column.OutOfRange > 0 ? $"{column.OutOfRange:N0}" : "Some")} values of '{declared.Name}' are outside its range of {declared.Min} to {declared.Max}, and count as the nearest end.";
     }
 }

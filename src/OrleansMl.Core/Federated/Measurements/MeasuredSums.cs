@@ -25,6 +25,9 @@ public sealed record MeasuredSums(
 
     public double Examples => Values[MeasurementLayout.Examples];
 
+    /// <summary>Whether the privacy noise is too large for the sums to be meaningful.</summary>
+    internal bool IsSwamped => Examples < MinSignalToNoise * Noise;
+
     internal static ConfidenceInterval Interval(
         double value,
         double margin,
@@ -49,7 +52,7 @@ public sealed record MeasuredSums(
         else if (Values[MeasurementLayout.Capped] is > 0.5 and var capped)
             yield return $"{capped:N0} of {Devices:N0} devices have more than {Plan.MaxExamples:N0} examples ({section}.max_examples), and counted only that many.";
 
-        if (Examples < MinSignalToNoise * Noise)
+        if (IsSwamped)
             yield return $"The privacy noise is too large for the {section} to be meaningful. Raise cohort.size or privacy.epsilon, or lower {section}.max_examples to what a typical device has.";
     }
 }

@@ -40,27 +40,57 @@ public static class MeasurementPlans
             _ => Evaluation,
         };
 
+    /// <summary>Returns the declared columns, each number's <see cref="NestedRanges"/>, and without privacy the devices' indicators.</summary>
     public static DeviceMeasurement ForStatistics(FederatedSpec spec)
     {
-        var statistics = spec.Statistics!;
-        StatisticsColumn[] columns =
-        [
-            .. statistics.Columns.Select(column =>
-                column with
-                {
-                    Bins = column.Min is null
-                        ? null
-                        : column.Bins ?? (spec.Privacy is null ? ColumnBins : PrivateColumnBins),
-                    Values = [.. column.Values.Select(Normalize)],
-                }
-            ),
-        ];
-        return new DeviceMeasurement
+        var declared = ForDeclaredColumns(spec);
+        var numbers = declared.Columns!.Count(column => column.Min is not null);
+        var inner = declared
+            .Columns!.Where(
+                (column, i) =>
+                    column.Min is not null
+                    && (spec.Model.Features is not null || spec.Statistics!.Columns[i].Bins is null)
+            )
+            .SelectMany(column => NestedRanges.Of(column, numbers, spec.Privacy is not null));
+        var plan = Append(declared, [.. inner]);
+        if (spec.Privacy is not null)
+            return plan;
+
+        // The indicators take the bins of a column that no example has. A device that does not know them leaves them at 0.
+        var unused = new StatisticsColumn
         {
-            Length = MeasurementLayout.Header + columns.Sum(MeasurementLayout.LengthOf),
-            MaxExamples = statistics.MaxExamples ?? DefaultMaxExamples(spec.Privacy),
-            Columns = columns,
+            Name = "oml.indicators",
+            Min = 0,
+            Max = 1,
+            Bins = plan.Length,
         };
+        return Append(plan, [unused]) with { Indicators = plan.Length };
+    }
+
+    /// <summary>Returns a plan that counts each column once, as it was declared.</summary>
+    public static DeviceMeasurement ForDeclaredColumns(FederatedSpec spec)
+    {
+        var statistics = spec.Statistics!;
+        var empty = new DeviceMeasurement
+        {
+            Length = MeasurementLayout.Header,
+            MaxExamples = statistics.MaxExamples ?? DefaultMaxExamples(spec.Privacy),
+        };
+        return Append(
+            empty,
+            [
+                .. statistics.Columns.Select(column =>
+                    column with
+                    {
+                        Bins = column.Min is null
+                            ? null
+                            : column.Bins
+                                ?? (spec.Privacy is null ? ColumnBins : PrivateColumnBins),
+                        Values = [.. column.Values.Select(Normalize)],
+                    }
+                ),
+            ]
+        );
     }
 
     /// <param name="scoring">The result of <see cref="FindScoring"/>.</param>
@@ -128,6 +158,13 @@ public static class MeasurementPlans
 
     /// <summary>Returns a category as devices spell it.</summary>
     internal static string Normalize(string value) => ValueText.Normalize(value);
+
+    private static DeviceMeasurement Append(DeviceMeasurement plan, StatisticsColumn[] columns) =>
+        plan with
+        {
+            Length = plan.Length + columns.Sum(MeasurementLayout.LengthOf),
+            Columns = [.. plan.Columns ?? [], .. columns],
+        };
 
     private static DeviceScoring ScoreNumber(
         FederatedEvaluationSpec evaluation,

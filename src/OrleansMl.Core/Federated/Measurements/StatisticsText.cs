@@ -17,7 +17,7 @@ public static class StatisticsText
         + (
             statistics.CountMargin > 0
                 ? $"; every count has noise of ±{statistics.CountMargin:N0} (95%)"
-                : ""
+                : $"; values that fewer than {statistics.MinDevices} devices may have are left out, or counted with the others"
         );
 
     /// <summary>Returns a column's cells under the <see cref="Headings"/>.</summary>
@@ -38,19 +38,20 @@ public static class StatisticsText
 
     /// <summary>Returns a histogram of each number. Neighboring bins are merged, and counts that the noise made negative are 0.</summary>
     public static IEnumerable<ReportChart> Histograms(FederatedStatistics statistics) =>
-        statistics.Columns.Where(column => column.Mean is not null).Select(Histogram);
+        statistics
+            .Columns.Where(column => column.Histogram.Any(bin => bin.Count > 0))
+            .Select(Histogram);
 
     private static ReportChart Histogram(FederatedColumn column, int index)
     {
         // A declared range is often much wider than the values.
-        var used = column
-            .Counts.Index()
-            .Where(bin => bin.Item > 0)
-            .Select(bin => bin.Index)
-            .DefaultIfEmpty()
+        var used = column.Histogram.Index().Where(bin => bin.Item.Count > 0).ToList();
+        var bins = used[^1].Index - used[0].Index + 1;
+        var bars = column
+            .Histogram.Skip(used[0].Index)
+            .Take(bins)
+            .Chunk((bins + MaxBars - 1) / MaxBars)
             .ToList();
-        var bins = used[^1] - used[0] + 1;
-        var bars = Enumerable.Range(used[0], bins).Chunk((bins + MaxBars - 1) / MaxBars).ToList();
         return new()
         {
             Name = $"histogram_{index}",
@@ -58,17 +59,13 @@ public static class StatisticsText
             Kind = ChartKind.Bar,
             XLabel = column.Column.Name,
             YLabel = "Examples",
-            Categories = bars.ConvertAll(bar =>
-                $"{MeasuredStatistics.EdgeOf(column, bar[0]):G6} to {MeasuredStatistics.EdgeOf(column, bar[^1] + 1):G6}"
-            ),
+            Categories = bars.ConvertAll(bar => $"{bar[0].Min:G6} to {bar[^1].Max:G6}"),
             Series =
             [
                 new()
                 {
                     Name = "examples",
-                    Y = bars.ConvertAll(bar =>
-                        Math.Max(0, Math.Round(bar.Sum(bin => column.Counts[bin])))
-                    ),
+                    Y = bars.ConvertAll(bar => Math.Max(0, Math.Round(bar.Sum(bin => bin.Count)))),
                 },
             ],
         };
@@ -83,9 +80,10 @@ public static class StatisticsText
     {
         var commonest = column
             .Column.Values.Zip(column.Counts)
+            .Where(value => value.Second != 0)
             .OrderByDescending(value => value.Second)
             .Take(MaxValues);
-        var more = column.Counts.Count - MaxValues;
+        var more = column.Counts.Count(count => count != 0) - MaxValues;
         return string.Join(", ", commonest.Select(value => $"{value.First} {value.Second:N0}"))
             + (more > 0 ? $", and {more:N0} more" : "");
     }

@@ -34,7 +34,9 @@ public static class SyntheticRows
             var present = count - CountMissing(statistics, column, count);
             var values = new JsonNode?[count];
             (
-                column.Column.Min is null ? Categories(column, present) : Numbers(column, present)
+                column.Column.Min is null
+                    ? Categories(column, present)
+                    : Numbers(statistics, column, present)
             ).CopyTo(values, 0);
             for (var i = 0; i < count; i++)
             {
@@ -46,7 +48,7 @@ public static class SyntheticRows
         return string.Concat(rows.Select(row => row.ToJsonString() + "\n"));
     }
 
-    /// <summary>A model accepts missing values only if its rows have some. Privacy noise can hide them, so it rules out none.</summary>
+    /// <summary>A model accepts missing values only if its rows have some. Statistics hide those of a few devices, so they rule out none.</summary>
     private static int CountMissing(
         FederatedStatistics statistics,
         FederatedColumn column,
@@ -54,27 +56,35 @@ public static class SyntheticRows
     )
     {
         if (column.Missing <= statistics.CountMargin)
-            return statistics.CountMargin > 0 ? MinRowsPerValue : 0;
+            return MinRowsPerValue;
 
         var measured = Math.Round(count * column.Missing / Math.Max(1, statistics.Examples));
         var present = Math.Max(MinPresent, MinRowsPerValue * column.Column.Values.Count);
         return (int)Math.Clamp(measured, MinRowsPerValue, count - present);
     }
 
-    private static JsonNode[] Numbers(FederatedColumn column, int count)
+    private static JsonNode[] Numbers(
+        FederatedStatistics statistics,
+        FederatedColumn column,
+        int count
+    )
     {
+        var fractions = Enumerable.Range(0, count).Select(i => (i + 0.5) / count);
+        var isNoisy = statistics.CountMargin > 0;
         if (column is not { Mean: { } mean, StandardDeviation: { } deviation })
-            throw new InvalidInputException(
-                $"statistics.dataset: the devices have no numbers in the column '{column.Column.Name}', or the privacy noise hides them."
-            );
+        {
+            if (isNoisy || column.Missing + column.Other > 0)
+                throw new InvalidInputException(
+                    $"statistics.dataset: too few devices have numbers in the column '{column.Column.Name}', or the privacy noise hides them."
+                );
+
+            // So few devices took part that only the declared range is known.
+            var (min, max) = (column.Column.Min!.Value, column.Column.Max!.Value);
+            return [.. fractions.Select(each => JsonValue.Create(double.Lerp(min, max, each)))];
+        }
 
         // The moments are more precise than the histogram, and a model's scaling comes from them.
-        double[] values =
-        [
-            .. Enumerable
-                .Range(0, count)
-                .Select(i => MeasuredStatistics.Quantile(column, (i + 0.5) / count)),
-        ];
+        double[] values = [.. fractions.Select(BinnedQuantiles.Of(column, isNoisy).Find)];
         var center = values.Average();
         var spread = Math.Sqrt(values.Average(value => (value - center) * (value - center)));
         var scale = deviation > 0 && spread > 0 ? deviation / spread : 1;

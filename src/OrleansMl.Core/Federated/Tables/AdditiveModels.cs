@@ -28,6 +28,16 @@ public static class AdditiveModels
         100,
     ];
 
+    /// <summary>Most values of a long-tailed amount lie between 0 and its mean. These are further knots, as fractions of that mean.</summary>
+    private static readonly double[] SkewedKnots = [0, 0.01, 0.03, 0.1, 0.25, 0.5];
+
+    /// <summary>The means, in standard deviations, that suggest a long tail. A smaller one is that of a centered column.</summary>
+    private const double MinSkewedMean = 0.03;
+    private const double MaxSkewedMean = 1.2;
+
+    /// <summary>Knots that are closer, in standard deviations, would give a ramp that single precision cannot resolve.</summary>
+    private const double MinWidth = 1e-4;
+
     /// <summary>A logistic distribution with this scale has the variance 1.</summary>
     private static readonly double LogisticScale = Math.Sqrt(3) / Math.PI;
 
@@ -81,13 +91,13 @@ public static class AdditiveModels
             {
                 var own = row[first..(first + input.Width)];
                 first += input.Width;
-                if (input.Transform is not NumberTransform { Ramps: null })
+                if (input.Transform is not NumberTransform { Ramps: null } number)
                 {
                     weights.AddRange(own);
                     continue;
                 }
 
-                var ramps = CreateRamps();
+                var ramps = CreateRamps(number);
                 weights.AddRange(ramps.Widths().Select(width => width * own[0]));
                 weights.AddRange(own.Skip(1));
                 biases[output] += ramps.Knots[0] * own[0];
@@ -113,14 +123,23 @@ public static class AdditiveModels
         if (input.Transform is not NumberTransform { Ramps: null } number)
             return input;
 
-        var encoded = number with { Ramps = CreateRamps() };
+        var encoded = number with { Ramps = CreateRamps(number) };
         return input with { Transform = encoded, Width = encoded.Width };
     }
 
-    private static Ramps CreateRamps() =>
-        Ramps.Of(
-            Knots,
+    private static Ramps CreateRamps(NumberTransform number)
+    {
+        var mean = number.Shift / number.Scale;
+        var skewed = Math.Abs(mean) is > MinSkewedMean and < MaxSkewedMean
+            ? SkewedKnots.Select(fraction => (fraction - 1) * mean)
+            : [];
+        return Ramps.Of(
+            skewed
+                .Where(extra => Knots.All(knot => Math.Abs(knot - extra) > MinWidth))
+                .Concat(Knots)
+                .Order(),
             fraction => LogisticScale * Math.Log(fraction / (1 - fraction)),
             isSpread: false
         );
+    }
 }

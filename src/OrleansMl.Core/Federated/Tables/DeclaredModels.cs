@@ -47,6 +47,34 @@ public static class DeclaredModels
         );
     }
 
+    /// <summary>
+    /// Narrows the range by which devices scale their errors, if it is the target's declared one. In a generous range, the squared errors
+    /// would be rounded to 0, or drown in privacy noise.
+    /// </summary>
+    public static FederatedSpec NarrowEvaluation(
+        FederatedSpec spec,
+        FederatedStatistics? statistics
+    )
+    {
+        if (
+            TableFeatures.Of(spec.Model) is not { Outputs: [{ Min: not null } output] }
+            || spec.Evaluation is not { } evaluation
+            || (evaluation.TargetMin, evaluation.TargetMax) != (output.Min, output.Max)
+            || statistics?.Columns.FirstOrDefault(each =>
+                each.Column.Name == (output.Column ?? output.Name)
+            )
+                is not { } target
+        )
+            return spec;
+
+        var (min, max) = new ColumnDistribution(
+            target,
+            statistics,
+            spec.Cohort.Quorum
+        ).FindTargetRange();
+        return spec with { Evaluation = evaluation with { TargetMin = min, TargetMax = max } };
+    }
+
     /// <summary>Returns the largest plan that any statistics could give.</summary>
     internal static ModelPlan PlanLargest(TableFeatures features)
     {
@@ -61,12 +89,17 @@ public static class DeclaredModels
                 )
         );
 
-        static FederatedColumn Even(StatisticsColumn column) =>
-            new()
+        static FederatedColumn Even(StatisticsColumn column)
+        {
+            var even = new FederatedColumn
             {
                 Column = column,
                 Counts = [.. Enumerable.Repeat(1.0, column.Bins ?? column.Values.Count)],
+                Mean = (column.Min + column.Max) / 2,
+                StandardDeviation = (column.Max - column.Min) / Math.Sqrt(12),
             };
+            return even with { Histogram = JoinedHistogram.OfEqualBins(even) };
+        }
     }
 
     private static ModelPlan Plan(
@@ -153,9 +186,7 @@ public static class DeclaredModels
         if (output is not { Min: { } min, Max: { } max })
             return head;
 
-        var values = columns[head.Column];
-        var center = values.Center;
-        var scale = values.Scale;
+        var (center, scale) = columns[head.Column].DescribeTarget();
         var hasOffset = NeedsDouble(min, max);
         return head with
         {

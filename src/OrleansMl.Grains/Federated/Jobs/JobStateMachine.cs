@@ -5,7 +5,6 @@ using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated;
-using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -108,7 +107,7 @@ internal static class JobStateMachine
         FederatedSpecs.Check(job, next, options);
         FederatedSpecs.CheckChange(state, next);
         if (state.Start?.Scoring is { } scoring)
-            ScoringPreparation.CheckConditions(next, scoring);
+            ConditionMetrics.Check(next, scoring);
         return next;
     }
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Selection;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Selection;
 
@@ -15,7 +16,8 @@ internal sealed class RoundOpener(
     Func<int> countSilos,
     FederatedOptions options,
     TimeProvider time,
-    ILogger logger
+    ILogger logger,
+    IClusterUpgrade? upgrade = null
 )
 {
     private DateTimeOffset Now => time.GetUtcNow();
@@ -29,6 +31,10 @@ internal sealed class RoundOpener(
         var spec = state.Spec!;
         var round = (state.Round?.Round ?? 0) + 1;
         var measure = RoundPlans.FindMeasurement(state);
+        var isUpgradeOpen =
+            state.NeedsStatistics()
+            && upgrade is not null
+            && await upgrade.IsOpenAsync(cancellationToken);
         state = state with { SamplingKey = state.SamplingKey ?? CreateKey(spec.Seed) };
 
         // Devices sit out only of training.
@@ -83,7 +89,15 @@ internal sealed class RoundOpener(
                 ? (long)(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 11)
                 : RoundPlans.Seed(spec.Seed, round);
         var members = cohort.Members is null ? default : DeviceNumbers.Pack(cohort.Members);
-        var plan = RoundPlans.Make(state, round, seed, cohort, CountLeaves(spec, cohort), Now);
+        var plan = RoundPlans.Make(
+            state,
+            round,
+            seed,
+            cohort,
+            CountLeaves(spec, cohort),
+            Now,
+            isUpgradeOpen
+        );
         logger.LogOpened(job, round, plan.Target, plan.Leaves);
         return RoundSchedule.Open(
             state,

@@ -32,18 +32,23 @@ internal static class RoundPlans
     /// <param name="cohort">The devices that may take part.</param>
     /// <param name="leaves">The number of leaf grains that receive updates.</param>
     /// <param name="now">The current time.</param>
+    /// <param name="isUpgradeOpen">Whether a silo of the previous release may combine the round. It expects each column only once.</param>
     public static RoundPlan Make(
         FederatedJobState state,
         int round,
         long seed,
         Cohort cohort,
         int leaves,
-        DateTimeOffset now
+        DateTimeOffset now,
+        bool isUpgradeOpen = false
     )
     {
         var spec = state.Spec!;
         var target = cohort.Members?.Count ?? Target(spec.Cohort);
-        var measure = FindMeasurement(state);
+        var measure =
+            isUpgradeOpen && state.NeedsStatistics()
+                ? MeasurementPlans.ForDeclaredColumns(spec)
+                : FindMeasurement(state);
         var plan = measure is null
             ? Device(state, round, seed, target)
             : Measure(state, measure, round, target);

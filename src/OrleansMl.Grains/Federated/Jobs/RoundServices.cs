@@ -21,7 +21,8 @@ internal sealed record RoundServices(
     [FromKeyedServices(ParticipatingSilos.Key)] IClusterMembershipService Membership,
     IOptions<FederatedOptions> Configured,
     TimeProvider Time,
-    ClusterLinks? Links = null
+    ClusterLinks? Links = null,
+    IClusterUpgrade? Upgrade = null
 )
 {
     public FederatedOptions Options => Configured.Value;

@@ -50,7 +50,8 @@ internal sealed partial class RoundStateMachine
                 ),
             services.Options,
             services.Time,
-            logger
+            logger,
+            services.Upgrade
         );
         _collector = new(
             host.Job,

@@ -143,7 +143,13 @@ public sealed class FederatedSubmission(
                 $"evaluation.compare_with: a job that starts from its features gets its own scaling, so devices cannot score {compared} with its graph. To improve that version, set 'model.start' to it, and 'strategy.type' to newton."
             );
 
-        spec = DefaultStrategies.Apply(document, spec, known);
+        spec =
+            known is null
+            && startCheck is not null
+            && DefaultStrategies.ProposeNewton(document, spec) is { } newton
+            && await startCheck.CanUseNewtonAsync(newton, cancellationToken)
+                ? newton
+                : DefaultStrategies.Apply(document, spec, known);
         spec = SecureDefaults.Apply(document, spec, known, isSimulated);
         if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
             spec = spec with { Stop = ForPreviousRelease(spec) };
@@ -154,6 +160,8 @@ public sealed class FederatedSubmission(
 
         if (known is null && startCheck is not null)
             await startCheck.CheckAsync(spec, cancellationToken);
+        if (startCheck is not null)
+            await startCheck.CheckConditionsAsync(spec, cancellationToken);
         return spec;
     }
 

@@ -11,6 +11,7 @@ using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Services.Federated.Aggregation;
@@ -115,7 +116,11 @@ internal sealed class ModelPreparation(
             Package = package,
             RequiresGraph = requiresGraph,
             Statistics = statistics,
-            Scoring = await scoring.PrepareAsync(spec, package, cancellationToken),
+            Scoring = await scoring.PrepareAsync(
+                DeclaredModels.NarrowEvaluation(spec, request.Statistics),
+                package,
+                cancellationToken
+            ),
             Notes = unmatched is null ? notes : [.. notes, unmatched],
         };
     }

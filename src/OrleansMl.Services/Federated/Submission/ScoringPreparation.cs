@@ -2,9 +2,9 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Federated.Packaging;
-using OrleansMl.Core.Models;
 using OrleansMl.Services.Federated.Evaluations;
 using OrleansMl.Services.Federated.Rounds;
 
@@ -32,31 +32,8 @@ internal sealed class ScoringPreparation(RoundFiles files, ComparedWeights compa
                 Compared = await compared.BuildAsync(spec, other, package, cancellationToken),
             };
 
-        CheckConditions(spec, scoring);
+        ConditionMetrics.Check(spec, scoring);
         return scoring;
-    }
-
-    /// <exception cref="InvalidInputException">A condition names a metric that the devices do not measure.</exception>
-    public static void CheckConditions(FederatedSpec spec, DeviceScoring scoring)
-    {
-        var hasGains =
-            spec.Evaluation!.CompareWith is not null || ComparedAlias.Of(spec) is not null;
-        var known = MeasuredEvaluation.NamesOf(scoring, hasGains);
-        foreach (var condition in spec.Stop.When.Concat(spec.Promotion?.When ?? []))
-        foreach (
-            var metric in PromotionRule
-                .Parse(condition)
-                .Metrics.Where(static metric => !metric.OfChampion)
-        )
-        {
-            if (
-                metric.Split is not (null or "test")
-                || !known.SelectMany(PromotionRule.NamesOf).Contains(metric.Metric)
-            )
-                throw new InvalidInputException(
-                    $"The condition '{condition}' names '{metric.Metric}'{(metric.Split is null ? "" : $" of the split '{metric.Split}'")}, which devices do not measure for this model. Expected one of {string.Join(", ", known)}, optionally followed by _low or _high for the ends of its interval."
-                );
-        }
     }
 
     private async Task<DeviceManifest> ReadAsync(

@@ -1,7 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Services.Federated.Rounds;
@@ -30,6 +32,19 @@ internal sealed class StartCheck(
 
         if (requiresGraph || spec.Model.Graph is true || spec.Evaluation is { OnDevices: true })
             await graphs.CheckAsync(spec, cancellationToken);
+    }
+
+    public async Task<bool> CanUseNewtonAsync(
+        FederatedSpec spec,
+        CancellationToken cancellationToken
+    ) =>
+        AdditiveModels.FindObstacle(await FindPlanAsync(spec, cancellationToken)) is null
+        && await graphs.CanBuildAsync(spec, cancellationToken);
+
+    public async Task CheckConditionsAsync(FederatedSpec spec, CancellationToken cancellationToken)
+    {
+        if (ConditionMetrics.RulesOf(spec).Any())
+            ConditionMetrics.Check(spec, await FindPlanAsync(spec, cancellationToken));
     }
 
     /// <summary>Returns the version's plan, if it has one, and whether only a training graph can train it.</summary>
@@ -67,6 +82,16 @@ internal sealed class StartCheck(
             || version.Signature.Inputs.Any(static input => input.Preprocessed);
         return (plan, requiresGraph);
     }
+
+    private async Task<ModelPlan?> FindPlanAsync(
+        FederatedSpec spec,
+        CancellationToken cancellationToken
+    ) =>
+        spec.Model.Start is { } start
+        && await models.FindAsync(start, template: null, cancellationToken)
+            is { Weights: not null } version
+            ? await starts.FindPlanAsync(version, cancellationToken)
+            : null;
 
     /// <summary>Reads the weights rather than the plan, because an ensemble has no plan but may have a kernel model as a member.</summary>
     private static bool HasTrainingRows(string weights)

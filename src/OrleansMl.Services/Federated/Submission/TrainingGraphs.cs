@@ -38,6 +38,20 @@ internal sealed class TrainingGraphs(
             await Packages.CheckAsync(RequestOf(spec), spec.Work.Batch, cancellationToken);
     }
 
+    /// <summary>Checks whether the job has a valid graph, and the cluster a compute slot that can build it.</summary>
+    public async Task<bool> CanBuildAsync(FederatedSpec spec, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await CheckAsync(spec, cancellationToken);
+        }
+        catch (InvalidInputException)
+        {
+            return false;
+        }
+        return (await trainingSlots.GetPoolAsync(cancellationToken)).Slots.Count > 0;
+    }
+
     /// <summary>Builds the graph. If the job can do without it, a failure becomes a note.</summary>
     /// <param name="statistics">For a job that starts from its features, their statistics.</param>
     public async Task<(DevicePackage? Package, IReadOnlyList<string> Notes)> BuildAsync(

@@ -315,6 +315,13 @@ public sealed class ModelPredictor(
         if (route.Snapshot.Serving.Policy.Sequences is not null && route.IsSequence(request))
             return await PredictSequenceAsync(route, request, cancellationToken);
 
+        // Before the cache and the observers, which must see the missing values.
+        if (signatures is not null)
+            request = OmittedInputs.Fill(
+                await signatures.GetAsync(route.Version, cancellationToken),
+                request
+            );
+
         // Requests for an explanation bypass the cache: the explanation costs far more than the prediction anyway.
         InferenceResponse response;
         if (

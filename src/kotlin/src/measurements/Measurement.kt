@@ -14,6 +14,7 @@ internal class Measurement(json: JSONObject) {
     private val maxExamples = json.getInt("maxExamples")
     private val squareScale = 0.25 / maxExamples
     private val columns = json.objects("columns")
+    private val indicators = json.optInt("indicators")
 
     val scoring = json.objectOrNull("scoring")?.let(::Scoring)
 
@@ -28,7 +29,9 @@ internal class Measurement(json: JSONObject) {
             WorkGate.checkOccasionally()
             examples[index].let { example -> columns.map { example[it.getString("name")] } }
         }
-        return withCounts(examples.size, columns.flatMapIndexed { i, column -> count(column, rows.map { it[i] }) })
+        val sums = withCounts(examples.size, columns.flatMapIndexed { i, column -> count(column, rows.map { it[i] }) })
+        for (i in 0 until indicators) sums[sums.size - indicators + i] = if (sums[i] == 0f) 0f else 1f
+        return sums
     }
 
     /** Takes the scores of the job's model, and then those of the compared version if there is one. */

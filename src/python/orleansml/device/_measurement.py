@@ -73,6 +73,8 @@ def _as_update(plan: Json, examples: int, sums: list[Array], metadata: dict[str,
     limit = plan["measure"]["maxExamples"]
     count = min(examples, limit)
     values = np.concatenate([[count, examples > count, 0.25 / limit * count**2], *sums]).astype(np.float32)
+    if indicators := plan["measure"].get("indicators"):
+        values[-indicators:] = values[:indicators] != 0
 
     if plan.get("secure"):
         return save({"values": values, "weight": np.array(1)})

@@ -97,6 +97,7 @@ export interface Measure {
     maxExamples: number;
     columns?: StatisticsColumn[];
     scoring?: Scoring;
+    indicators?: number;
 }
 
 export interface Plan {

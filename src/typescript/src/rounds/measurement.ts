@@ -51,6 +51,9 @@ export class Measurement {
                 at += length;
             }
         }
+
+        const indicators = this.plan.measure?.indicators ?? 0;
+        for (let i = 0; i < indicators; i++) this.sums[this.sums.length - indicators + i] = Number(this.sums[i] !== 0);
         return this.toUpdate();
     }
 

@@ -26,6 +26,60 @@ public sealed class TableJobTests
         string strategy
     ) => Assert.Equal(strategy, Resolve(model, keys).Strategy.Type);
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("privacy: { type: central, epsilon: 8 }\nsecure: { enabled: true }", true)]
+    [InlineData("work: { max_examples: 50 }", true)]
+    [InlineData("work: { epochs: 3 }", false)]
+    [InlineData("strategy: { type: adaptive }", false)]
+    [InlineData("update: { encoding: int8 }", false)]
+    public void A_job_from_a_version_may_get_newton_unless_a_key_rules_it_out(string keys, bool may)
+    {
+        var document = Parse("start: m", keys);
+
+        var proposed = DefaultStrategies.ProposeNewton(
+            document,
+            document.Resolve(new("m", 1), null, "tester")
+        );
+
+        Assert.Equal(may, proposed is not null);
+        if (proposed is null)
+            return;
+        FederatedRules.Check(proposed);
+        Assert.Equal(proposed.Work, Resolve("start: m", keys, known: proposed).Work);
+        Assert.Throws<InvalidInputException>(() =>
+            Resolve("start: m", "work: { batch: 8 }", proposed)
+        );
+    }
+
+    [Theory]
+    [InlineData("source: devices", "auc_roc > 0.7", "Expected one of accuracy, log_loss")]
+    [InlineData("source: devices", "roc_auc_lo > 0.7", "did you mean 'roc_auc_low'?")]
+    [InlineData("source: devices", "rmse < 3", "no metric 'rmse'")]
+    [InlineData("source: devices", "log_loss < champion.logloss", "did you mean 'log_loss'?")]
+    [InlineData("source: devices", "train.f1 > 0.5", "no split 'train'")]
+    [InlineData("dataset: d", "acuracy > 0.5", "did you mean 'accuracy'?")]
+    [InlineData("dataset: d", "pr_auc > champion.pr_auc", null)]
+    [InlineData("source: devices", "roc_auc_low > champion.pr_auc", null)]
+    public void A_condition_must_name_a_metric_of_the_jobs_evaluations(
+        string evaluation,
+        string rule,
+        string? problem
+    )
+    {
+        var spec = Resolve(
+            Features,
+            $"evaluation: {{ {evaluation} }}\npromotion: {{ when: ['{rule}'] }}"
+        );
+
+        var error = Record.Exception(() => ConditionMetrics.Check(spec, start: null));
+
+        if (problem is null)
+            Assert.Null(error);
+        else
+            Assert.Contains(problem, Assert.IsType<InvalidInputException>(error).Message);
+    }
+
     [Fact]
     public void A_running_job_keeps_its_strategy()
     {
@@ -78,14 +132,15 @@ public sealed class TableJobTests
         );
     }
 
+    private static FederatedDocument Parse(string model, string keys) =>
+        FederatedDocument.Parse($"name: job\nmodel: {{ {model} }}\nstop: {{ rounds: 10 }}\n{keys}");
+
     private static string Rejection(string model, string keys) =>
         Assert.Throws<InvalidInputException>(() => Resolve(model, keys)).Message;
 
     private static FederatedSpec Resolve(string model, string keys, FederatedSpec? known = null)
     {
-        var document = FederatedDocument.Parse(
-            $"name: job\nmodel: {{ {model} }}\nstop: {{ rounds: 10 }}\n{keys}"
-        );
+        var document = Parse(model, keys);
         var spec = document.Resolve(start: null, dataset: null, "tester");
         return DefaultStrategies.Apply(document, spec, known);
     }

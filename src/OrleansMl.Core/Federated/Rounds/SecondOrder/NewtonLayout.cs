@@ -28,6 +28,9 @@ public sealed class NewtonLayout
     /// <summary>With privacy, the gradient of each number's linear trend.</summary>
     public const string Trends = "newton.trends";
 
+    /// <summary>With privacy, the part of the bias's gradient that its clipping cuts off. Only a target with a long tail has it.</summary>
+    public const string Tail = "newton.tail";
+
     /// <summary>The limit on the values of one update.</summary>
     public const int MaxValues = 1_000_000;
 
@@ -60,7 +63,11 @@ public sealed class NewtonLayout
         Biases = layer[1].Name;
         ParameterSpec[] extra =
             variant is NewtonVariant.Private
-                ? [Tensor(Trends, Numbers.Count)]
+                ?
+                [
+                    Tensor(Trends, Numbers.Count),
+                    Tensor(Tail, StandardizedFeatures.TailOf(Head) > 0 ? 1 : 0),
+                ]
                 :
                 [
                     Tensor(Total),

@@ -16,6 +16,11 @@ internal sealed class PrivateStep(FederatedSpec spec, NewtonLayout layout, Tenso
 
     private readonly StandardizedFeatures _features = new(layout);
 
+    private readonly double _tailScale =
+        StandardizedFeatures.TailOf(layout.Head)
+        * StandardizedFeatures.BiasScale
+        / StandardizedFeatures.MaxTailLength;
+
     public override IReadOnlyList<StrategySlot> Slots => WeightAverage.Slots;
 
     public override void Apply(in StrategyWindow window)
@@ -28,6 +33,8 @@ internal sealed class PrivateStep(FederatedSpec spec, NewtonLayout layout, Tenso
             var weights = step.AsSpan()[own];
             var bias = places.Of(layout.Biases, output).Start.Value;
             step[bias] = rate * window.Delta[bias];
+            foreach (var tail in window.Delta[places.Of(NewtonLayout.Tail, output)])
+                step[bias] += rate * tail * _tailScale;
             for (var i = 0; i < weights.Length; i++)
             {
                 weights[i] = rate * window.Delta[own][i] * _features.Scales[i];

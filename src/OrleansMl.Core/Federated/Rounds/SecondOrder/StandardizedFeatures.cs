@@ -1,3 +1,6 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+
 namespace OrleansMl.Core.Federated.Rounds.SecondOrder;
 
 /// <summary>
@@ -14,6 +17,15 @@ public sealed class StandardizedFeatures
 
     /// <summary>The most that the bias's gradient takes of an update's length, which is at most 1.</summary>
     public const float MaxBiasLength = 0.7f;
+
+    /// <summary>The most that the tail of the bias's gradient takes of an update's length.</summary>
+    public const float MaxTailLength = 0.65f;
+
+    /// <summary>A device counts for the bias with at most this many rows. Their residuals of up to 1 are then never clipped, even if all agree.</summary>
+    public const float MaxBiasRows = 12;
+
+    /// <summary>The largest gradient of the bias, in units of the target's scale. The noise of the mean prediction grows with it.</summary>
+    private const float MaxBiasGradient = 16;
 
     /// <summary>One category is a small part of its input's rows, so it needs longer steps than a number.</summary>
     private const float CategoryScale = 1.5f;
@@ -53,6 +65,16 @@ public sealed class StandardizedFeatures
         Scales = scales;
         MaxNumberSquares = TypicalSquares * numberSquares;
         ClipNorm = (float)(ClippedFraction * Math.Sqrt(squares));
+    }
+
+    /// <summary>Returns how far the bias's gradient may exceed its clipping norm, so that a numeric target's extreme values count fully.</summary>
+    public static float TailOf(HeadPlan head)
+    {
+        if (head.Type is not FeatureType.Number)
+            return 0;
+
+        var reach = head.ScaledRange?.Max(Math.Abs) ?? MaxBiasGradient;
+        return Math.Max(0, Math.Min(reach, MaxBiasGradient) - (MaxBiasLength / BiasScale));
     }
 
     public IReadOnlyList<float> Means { get; }

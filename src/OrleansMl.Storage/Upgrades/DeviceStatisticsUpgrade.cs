@@ -1,0 +1,42 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Measurements;
+
+namespace OrleansMl.Storage.Upgrades;
+
+/// <summary>Withholds the counts of few devices, which releases up to 0.8.0 kept in a federated job's statistics and quoted in their notes.</summary>
+internal static class DeviceStatisticsUpgrade
+{
+    public static void Apply(JsonObject job)
+    {
+        Restate(job, "counted");
+        Restate(job, "result");
+        if (job["lastRound"] is JsonObject round)
+            Restate(round, "result");
+        if (job["trashed"] is JsonObject trashed)
+            Apply(trashed);
+    }
+
+    public static RoundRecord Restate(RoundRecord round) =>
+        round.Result is { } result ? round with { Result = Restate(result) } : round;
+
+    private static void Restate(JsonObject parent, string key)
+    {
+        if (parent[key]?["statistics"] is not null)
+            parent[key] = JsonSerializer.SerializeToNode(
+                Restate(parent[key].Deserialize<CombinedRound>(ContractsJson.Options)!),
+                ContractsJson.Options
+            );
+    }
+
+    private static CombinedRound Restate(CombinedRound result) =>
+        result.Statistics is { MinDevices: 0 } statistics
+            ? result with
+            {
+                Statistics = MeasuredStatistics.Restate(statistics, result.Updates),
+                Notes = statistics.CountMargin > 0 ? result.Notes : null,
+            }
+            : result;
+}
