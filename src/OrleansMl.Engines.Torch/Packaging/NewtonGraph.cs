@@ -143,7 +143,7 @@ internal sealed class NewtonGraph
 
         // The sum over √rows has a similar length on devices with few and with many examples.
         var r = Apply("Div", residuals, Apply("Sqrt", Apply("Mul", _rows, _layout.Twins)));
-        var counted = Apply("Min", _rows, StandardizedFeatures.MaxBiasRows);
+        var counted = Clip(_rows, 1, StandardizedFeatures.MaxBiasRows);
         var bias = Apply("Mul", Sum(r, axis: 0), Apply("Sqrt", Apply("Div", counted, _rows)));
         Dictionary<string, string> means = [];
         if (_layout.Numbers.Count > 0)
