@@ -139,16 +139,10 @@ public sealed class Device : IDisposable
         _calls.RunAsync(_enrolment.RejoinAsync, cancellationToken);
 
     /// <summary>Makes the cluster forget this device, and erases its state. It then stays out until <see cref="EnrolAgainAsync"/>.</summary>
+    /// <returns>A warning if a round in progress can no longer leave out the device's update; otherwise null.</returns>
     /// <exception cref="OrleansMlException">The cluster is unreachable. Nothing was erased.</exception>
-    public Task ForgetAsync(CancellationToken cancellationToken = default) =>
-        _calls.RunAsync(
-            async token =>
-            {
-                await _enrolment.ForgetAsync(token);
-                return true;
-            },
-            cancellationToken
-        );
+    public Task<string?> ForgetAsync(CancellationToken cancellationToken = default) =>
+        _calls.RunAsync(_enrolment.ForgetAsync, cancellationToken);
 
     /// <summary>Returns the version that predicts, and whether the device was forgotten, without using the network.</summary>
     /// <exception cref="InvalidDataException">The bundled model is damaged, or is another model.</exception>
@@ -299,7 +293,7 @@ public sealed class Device : IDisposable
             if (outcome.Ended)
                 return outcome;
 
-            if (outcome.RetryAfter >= DeviceSession.Pause)
+            if (outcome.RetryAfter >= DeviceWaits.Pause)
                 _job.Unload();
             await _job.WaitAsync(_enrolment.Session, outcome, cancellationToken);
         }
@@ -342,7 +336,7 @@ public sealed class Device : IDisposable
             return new RoundOutcome
             {
                 Reason = error.Message,
-                RetryAfter = error.RetryAfter ?? DeviceSession.Pause,
+                RetryAfter = DeviceWaits.Jittered(error.RetryAfter ?? DeviceWaits.Pause),
             };
         }
         catch (OrleansMlException error)
@@ -351,7 +345,7 @@ public sealed class Device : IDisposable
             return new RoundOutcome
             {
                 Reason = error.Message,
-                RetryAfter = error.RetryAfter ?? BackOff(),
+                RetryAfter = error.RetryAfter is { } wait ? DeviceWaits.Jittered(wait) : BackOff(),
             };
         }
         catch (OrleansMlException error)
@@ -367,10 +361,10 @@ public sealed class Device : IDisposable
         }
         catch (NotSupportedException error)
         {
-            return new RoundOutcome { Reason = error.Message, RetryAfter = DeviceSession.Pause };
+            return new RoundOutcome { Reason = error.Message, RetryAfter = DeviceWaits.DrawPause() };
         }
     }
 
     /// <summary>Doubles from 2 to 32 s, so that a brief outage does not cost the device its round.</summary>
-    private TimeSpan BackOff() => ShortPause * (1 << Math.Min(_failures++, 4));
+    private TimeSpan BackOff() => DeviceWaits.Jittered(ShortPause * (1 << Math.Min(_failures++, 4)));
 }

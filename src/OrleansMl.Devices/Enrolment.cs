@@ -62,20 +62,23 @@ internal sealed class Enrolment(
         return session.Device;
     }
 
-    public async Task ForgetAsync(CancellationToken cancellationToken)
+    public async Task<string?> ForgetAsync(CancellationToken cancellationToken)
     {
+        string? warning = null;
         try
         {
             if (!folder.IsForgotten)
-                await (await ConnectAsync(cancellationToken)).Connection.ForgetAsync(
-                    cancellationToken
-                );
+            {
+                var session = await ConnectAsync(cancellationToken);
+                warning = (await session.Connection.ForgetAsync(cancellationToken)).Warning;
+            }
         }
         catch (OrleansMlException error) when (DeviceErrors.IsForgotten(error))
         {
             // An earlier request has succeeded.
         }
         await EraseAsync();
+        return warning;
     }
 
     public void Dispose() => _enrolling.Dispose();

@@ -90,7 +90,7 @@ internal sealed class Participation(
     )
     {
         _openRound = outcome.Round ?? _openRound;
-        var interval = _openRound is null ? DeviceSession.Pause : RoundPoll;
+        var interval = _openRound is null ? DeviceWaits.Pause : RoundPoll;
         var left = outcome.RetryAfter;
         for (; left > interval; left -= interval)
         {

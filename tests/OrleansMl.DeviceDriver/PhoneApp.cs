@@ -42,7 +42,7 @@ internal sealed class PhoneApp : IDisposable
         {
             "enrol" => await _device.EnrolAsync(token),
             "enrolAgain" => await _device.EnrolAgainAsync(token),
-            "forget" => await WithoutResultAsync(_device.ForgetAsync(token)),
+            "forget" => await _device.ForgetAsync(token),
             "refresh" => await WithoutResultAsync(_device.RefreshAsync(token)),
             "status" => await _device.GetStatusAsync(token),
             "predict" => await _device.PredictAsync(Parse(request.Examples), token),

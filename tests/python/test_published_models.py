@@ -142,3 +142,13 @@ def test_an_exported_version_from_central_training_predicts_as_the_cluster_does(
     predicted = np.ravel([row["opened_probability"] for row in device.predict(hours)])
     served = orleansml.Client(silo.url, key).predict(f"{MODEL}@{CENTRAL}", pd.DataFrame(hours))
     assert predicted == pytest.approx(served.iloc[:, -1].tolist(), abs=1e-5)
+
+
+@pytest.mark.usefixtures("key")
+def test_idle_devices_wait_for_idle_seconds_with_jitter(silo):
+    move(silo, FEDERATED)
+    token = register(silo)
+
+    waits = {silo.http("GET", ROUTE, key=token)[1]["retryAfterSeconds"] for _ in range(5)}
+
+    assert len(waits) == 5 and min(waits) >= 30 and max(waits) <= 90

@@ -35,7 +35,9 @@ internal static class FlCommand
                     FlFollower.FollowAsync(session, job, eachChange: true, session.Stopping)
             ),
             Rounds(),
+            Update(),
             EnrolCommand.Build(),
+            Forget(),
             One.Shows(
                 "pause",
                 "Pause a job after its current round ends.",
@@ -112,6 +114,53 @@ internal static class FlCommand
                     session.Stopping
                 ),
             FlText.Rounds
+        );
+    }
+
+    private static Command Update()
+    {
+        var command = new Command("update", "Change a running job from its next round on.");
+        var job = Job(command);
+        var config = command.Argument<string>(
+            "CONFIG",
+            "The job's whole YAML configuration with your changes. Use '-' to read standard input."
+        );
+        command.Examples("oml federated-job update fashion-phones phones.yaml");
+        return command.Shows(
+            async session =>
+                await session.Client.Federated.UpdateAsync(
+                    session.Get(job),
+                    await TextFiles.ReadAsync(session, session.Get(config)),
+                    session.Stopping
+                ),
+            (session, changed) =>
+            {
+                FlText.Notes(session, changed);
+                session.Line($"job {changed.Spec.Name} uses the new settings from its next round on");
+            }
+        );
+    }
+
+    private static Command Forget()
+    {
+        var command = new Command(
+            "forget",
+            "Erase a device's labels, history and updates, and keep it out until its app enrols it again."
+        );
+        var device = command.Argument<long>("DEVICE", "The device's number.");
+        command.Examples("oml federated-job forget 42");
+        return command.Shows(
+            async session => new
+            {
+                Device = session.Get(device),
+                Warning = await session.Client.Federated.ForgetDeviceAsync(session.Get(device), session.Stopping),
+            },
+            (session, forgotten) =>
+            {
+                session.Line($"device {forgotten.Device} is forgotten");
+                if (forgotten.Warning is { } warning)
+                    session.Line($"warning: {warning}");
+            }
         );
     }
 

@@ -90,13 +90,12 @@ internal sealed class DeviceConnection(
             cancellationToken
         );
 
-    public async Task ForgetAsync(CancellationToken cancellationToken)
-    {
-        using var _ = await SendAsync(
+    public Task<DeviceForgotten> ForgetAsync(CancellationToken cancellationToken) =>
+        SendAsync(
             transport.At($"{Root}/forget").Call(HttpMethod.Post),
+            DeviceJson.Default.DeviceForgotten,
             cancellationToken
         );
-    }
 
     /// <summary>Whether a name is a model and alias instead of a job.</summary>
     public static bool IsAlias(string name) => name.Contains('@', StringComparison.Ordinal);

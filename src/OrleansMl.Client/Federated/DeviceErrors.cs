@@ -13,6 +13,7 @@ internal static class DeviceErrors
     /// <summary>Whether the cluster has rejected the request, so that repeating it is useless.</summary>
     public static bool IsFinal(OrleansMlException error) =>
         error.Reason is not UpdateRefusals.Checksum
+        && !DeviceSession.IsTemporary(error)
         && error.Code
             is OrleansMlErrorCodes.InvalidInput
                 or OrleansMlErrorCodes.NotFound

@@ -17,6 +17,7 @@ namespace OrleansMl.Client.Federated;
 )]
 [JsonSerializable(typeof(DeviceRegistration))]
 [JsonSerializable(typeof(DeviceRegistered))]
+[JsonSerializable(typeof(DeviceForgotten))]
 [JsonSerializable(typeof(CheckInRequest))]
 [JsonSerializable(typeof(CheckInResponse))]
 [JsonSerializable(typeof(UpdateResponse))]

@@ -26,9 +26,6 @@ public sealed class DeviceSession
 
     private const int SecretBytes = 32;
 
-    // Default delay when a response specifies none; the gateway usually does.
-    internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
-
     private static readonly IReadOnlyList<string> Capabilities =
     [
         "int8",
@@ -172,7 +169,7 @@ public sealed class DeviceSession
         var request = new CheckInRequest { Capabilities = ["measure_only"], Declined = reason };
         var outcome = await CheckInAsync(
             request,
-            _ => Task.FromResult(new RoundOutcome { RetryAfter = Pause }),
+            _ => Task.FromResult(new RoundOutcome { RetryAfter = DeviceWaits.DrawPause() }),
             cancellationToken
         );
         return outcome.RetryAfter;
@@ -250,7 +247,7 @@ public sealed class DeviceSession
                     : $"{response.Reason} Rounds with secure aggregation need the package OrleansMl.Devices.",
                 RetryAfter = response.RetryAfterSeconds is { } seconds
                     ? TimeSpan.FromSeconds(seconds)
-                    : Pause,
+                    : DeviceWaits.DrawPause(),
             };
 
         return await run(response);
@@ -329,7 +326,7 @@ public sealed class DeviceSession
                 outcome = new RoundOutcome
                 {
                     Reason = e.Message,
-                    RetryAfter = e.RetryAfter ?? Pause,
+                    RetryAfter = DeviceWaits.Jittered(e.RetryAfter ?? DeviceWaits.Pause),
                 };
             }
             onRound?.Invoke(outcome);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Work;
@@ -148,6 +149,35 @@ public sealed class FederatedClient : IFederatedClient
             .With("from", from)
             .With("limit", limit)
             .GetAsync<IReadOnlyList<RoundRecord>>(cancellationToken);
+
+    /// <summary>Replaces a job's definition from its next round on. The model, the strategy's type and the protections cannot change.</summary>
+    /// <param name="job">The job.</param>
+    /// <param name="document">The whole new definition, as YAML or JSON.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the job may already have changed.</param>
+    /// <exception cref="OrleansMlException">The definition is invalid or changes a fixed setting, the job does not exist or has ended, or the cluster did not respond.</exception>
+    public Task<FederatedJobSnapshot> UpdateAsync(
+        string job,
+        string document,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        return Path(job).PutAsync<FederatedJobSnapshot>(GatewayContent.Yaml(document), cancellationToken);
+    }
+
+    /// <summary>Erases a device's labels, history and updates, and keeps it out until its app enrols it again. Repeating the call is harmless.</summary>
+    /// <param name="device">The device's number.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the device may already have been forgotten.</param>
+    /// <returns>A warning if a round in progress can no longer leave out the device's update; otherwise null.</returns>
+    /// <exception cref="OrleansMlException">The device does not exist, or the cluster did not respond.</exception>
+    public async Task<string?> ForgetDeviceAsync(long device, CancellationToken cancellationToken = default)
+    {
+        var response = await _transport
+            .At("api/v1/federated/devices")
+            .Add(device.ToString(CultureInfo.InvariantCulture), "forget")
+            .PostAsync<DeviceForgotten>(cancellationToken);
+        return response.Warning;
+    }
 
     /// <summary>Pauses a job: the round in progress finishes, and no new round starts.</summary>
     /// <exception cref="OrleansMlException">The job does not exist or has ended, or the cluster did not respond.</exception>

@@ -56,6 +56,16 @@ public interface IFederatedClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="FederatedClient.UpdateAsync"/>
+    Task<FederatedJobSnapshot> UpdateAsync(
+        string job,
+        string document,
+        CancellationToken cancellationToken = default
+    );
+
+    /// <inheritdoc cref="FederatedClient.ForgetDeviceAsync"/>
+    Task<string?> ForgetDeviceAsync(long device, CancellationToken cancellationToken = default);
+
     /// <inheritdoc cref="FederatedClient.PauseAsync"/>
     Task<FederatedJobSnapshot> PauseAsync(
         string job,

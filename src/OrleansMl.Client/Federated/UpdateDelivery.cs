@@ -18,7 +18,7 @@ internal sealed class UpdateDelivery(DeviceConnection connection, DeviceSessionO
                 Job = job,
                 Refusal = RoundOutcome.Unsafe,
                 Reason = error.Message,
-                RetryAfter = DeviceSession.Pause,
+                RetryAfter = DeviceWaits.DrawPause(),
             },
             OrleansMlException
             {
@@ -30,7 +30,7 @@ internal sealed class UpdateDelivery(DeviceConnection connection, DeviceSessionO
                 Job = job,
                 Refusal = e.Reason ?? e.Code,
                 Reason = e.Message,
-                RetryAfter = e.RetryAfter ?? DeviceSession.Pause,
+                RetryAfter = DeviceWaits.Jittered(e.RetryAfter ?? DeviceWaits.Pause),
             },
             _ => null,
         };

@@ -61,7 +61,7 @@ public sealed record CohortSpec
     [Id(5)]
     [Key(
         "The minimum number of updates for a round to succeed; with fewer, the model is unchanged.",
-        Unset = "four fifths of the size, at least 2"
+        Unset = "four fifths of the size, at least 2; less, but at least 8, once devices have fallen silent"
     )]
     [Range(1, 10_000_000)]
     public int Quorum { get; init; } = 8;

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Federated;
 
 /// <summary>
@@ -79,4 +81,9 @@ public sealed record FederatedSpec
     /// <summary>The statistics that the job collects before it trains, or null for none.</summary>
     [Id(17)]
     public StatisticsSpec? Statistics { get; init; }
+
+    /// <summary>Whether the job's definition names no quorum, so that rounds may need fewer updates after devices have fallen silent.</summary>
+    [Id(30)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasDefaultQuorum { get; init; }
 }

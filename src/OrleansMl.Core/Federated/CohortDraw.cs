@@ -11,4 +11,7 @@ public sealed record CohortDraw
 
     /// <summary>Devices that have spent more privacy budget than this are also excluded.</summary>
     public double MaxPrivacyRho { get; init; } = double.PositiveInfinity;
+
+    /// <summary>Whether to include the devices that have sent no request for days.</summary>
+    public bool IncludesSilent { get; init; }
 }

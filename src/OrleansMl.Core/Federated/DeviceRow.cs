@@ -20,7 +20,7 @@ public sealed record DeviceRow
     [Description("The number of updates rejected for their content.")]
     public int Refusals { get; init; }
 
-    [Description("The UTC date of the last registration, renewal or participation.")]
+    [Description("The UTC date of the last request.")]
     public DateOnly Seen { get; init; }
 
     [Description("The UTC date of the last participation in a round, or null if none.")]

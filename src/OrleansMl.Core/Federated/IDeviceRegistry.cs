@@ -35,7 +35,7 @@ public interface IDeviceRegistry
         CancellationToken cancellationToken
     );
 
-    /// <summary>Counts active devices in the given label sets (null for all). The count may be a minute old.</summary>
+    /// <summary>Counts the active devices in the given label sets (null for all) that are not silent. The count may be a minute old.</summary>
     Task<long> CountAsync(IReadOnlyList<int>? labelSets, CancellationToken cancellationToken);
 
     /// <summary>Counts the active, eligible devices. Not cached: reads all devices.</summary>
@@ -58,7 +58,7 @@ public interface IDeviceRegistry
         CancellationToken cancellationToken
     );
 
-    /// <summary>Adds rejection and byte counts, and quarantines active devices with too many rejections.</summary>
+    /// <summary>Marks devices as seen, adds their rejection and byte counts, and quarantines active devices with too many rejections.</summary>
     Task ReportAsync(IReadOnlyList<DeviceReport> reports, CancellationToken cancellationToken);
 
     /// <summary>Changes whether a device may take part; for a forgotten one, once it rejoins.</summary>
@@ -69,10 +69,11 @@ public interface IDeviceRegistry
     Task<IReadOnlyList<long>> ListBarredAsync(int limit, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Erases a device's labels and history. It keeps its hash, number, project, reputation and privacy spending, so that rejoining evades
-    /// no limit. Idempotent.
+    /// Erases a device's labels, history and updates. It keeps its hash, number, project, reputation and privacy spending, so that rejoining
+    /// evades no limit. Idempotent.
     /// </summary>
-    Task ForgetAsync(long number, CancellationToken cancellationToken);
+    /// <returns>A warning if a round in progress can no longer leave out the device's update; otherwise null.</returns>
+    Task<string?> ForgetAsync(long number, CancellationToken cancellationToken);
 
     /// <summary>Gives a forgotten device its earlier status. Has no effect on other devices.</summary>
     Task RejoinAsync(ReadOnlyMemory<byte> secretHash, CancellationToken cancellationToken);

@@ -15,6 +15,9 @@ public interface IStepCounts
     /// <param name="up">Bytes of updates uploaded, whether accepted or not.</param>
     void RecordTransfer(string job, int round, long device, long down, long up);
 
+    /// <summary>Records a device's request, so that the device does not count as silent. Cheap enough for every request.</summary>
+    void RecordContact(long device);
+
     /// <summary>Counts a check-in that got no task because the device does not meet a requirement of the round.</summary>
     void Declined(string job, int round, string requirement);
 }

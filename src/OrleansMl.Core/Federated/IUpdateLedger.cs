@@ -1,6 +1,6 @@
 namespace OrleansMl.Core.Federated;
 
-/// <summary>The source of truth for round contributions: an update counts if and only if its row was written while its leaf was open.</summary>
+/// <summary>The source of truth for round contributions: an update counts if and only if its row exists when its leaf is closed.</summary>
 public interface IUpdateLedger
 {
     /// <summary>Opens a round's leaves, numbered from 0. Existing leaves are unchanged.</summary>
@@ -18,7 +18,7 @@ public interface IUpdateLedger
         CancellationToken cancellationToken
     );
 
-    /// <summary>Closes a leaf. It accepts no updates after this returns. Idempotent.</summary>
+    /// <summary>Closes a leaf, and deletes the updates of forgotten devices. Its updates do not change after this returns. Idempotent.</summary>
     Task FenceAsync(string job, int round, int leaf, CancellationToken cancellationToken);
 
     /// <summary>Reads a leaf's updates in device order. Includes inline bytes only if <paramref name="withData"/> is set.</summary>

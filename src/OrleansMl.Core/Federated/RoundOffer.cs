@@ -34,7 +34,7 @@ public sealed record RoundOffer
     [Id(6)]
     public ReadOnlyMemory<byte> Resting { get; init; }
 
-    /// <summary>The sampled devices that may take the places of absent members, packed by <see cref="DeviceNumbers"/>.</summary>
+    /// <summary>The devices that get only the places that others leave, packed by <see cref="DeviceNumbers"/>: sampled ones, or with first-come selection those that have had their turn.</summary>
     [Id(7)]
     public ReadOnlyMemory<byte> Reserves { get; init; }
 

@@ -56,13 +56,15 @@ internal sealed partial class BarredDevices(
     public void Invalidate() => Volatile.Write(ref _barred, null);
 
     /// <summary>Forgets a device, with immediate effect on this silo.</summary>
-    public async Task ForgetAsync(long device, CancellationToken cancellationToken)
+    /// <inheritdoc cref="IDeviceRegistry.ForgetAsync" path="/returns"/>
+    public async Task<string?> ForgetAsync(long device, CancellationToken cancellationToken)
     {
-        await registry.ForgetAsync(device, cancellationToken);
+        var warning = await registry.ForgetAsync(device, cancellationToken);
 
         // A read that began earlier would overwrite the addition.
         await (Volatile.Read(ref _reading) ?? Task.CompletedTask);
         ImmutableInterlocked.Update(ref _forgotten, forgotten => forgotten.Add(device));
+        return warning;
     }
 
     private Task Read()

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Security;
@@ -11,6 +12,7 @@ internal sealed class DeviceAccess(
     DeviceRecognition recognition,
     DeviceRates rates,
     BarredDevices barred,
+    IStepCounts counts,
     ClusterKeyRing keys,
     ClusterKeyRotation rotation
 )
@@ -57,10 +59,12 @@ internal sealed class DeviceAccess(
     {
         await LoadKeysAsync(cancellationToken);
         await barred.RequireAdmittedAsync(device.Number);
+        counts.RecordContact(device.Number);
     }
 
     /// <summary>Forgets the device whose token the request carries, even if it is barred.</summary>
-    public Task ForgetCallerAsync(HttpContext context) =>
+    /// <inheritdoc cref="IDeviceRegistry.ForgetAsync" path="/returns"/>
+    public Task<string?> ForgetCallerAsync(HttpContext context) =>
         barred.ForgetAsync(Authenticate(context).Number, context.RequestAborted);
 
     private async ValueTask LoadKeysAsync(CancellationToken cancellationToken)

@@ -116,15 +116,14 @@ internal static class DeviceEndpoints
     private static void MapForget(RouteGroupBuilder devices) =>
         devices
             .MapPost("/forget", async (DeviceAccess access, HttpContext context) =>
-            {
-                await access.ForgetCallerAsync(context);
-                return Results.Text("{}", "application/json");
-            })
+                JsonResults.Of(
+                    new DeviceForgotten { Warning = await access.ForgetCallerAsync(context) }
+                ))
             .WithMetadata(AllowAnonymousDevice.Metadata)
-            .WithSummary("Erase the calling device's labels and history, and keep it out")
+            .WithSummary("Erase the calling device's labels, history and updates, and keep it out")
             .WithName("forgetDevice")
             .TakesNoBody()
-            .Produces(StatusCodes.Status200OK)
+            .Produces<DeviceForgotten>()
             .ProducesErrors(401);
 
     private static void MapJobs(RouteGroupBuilder jobs)

@@ -45,13 +45,14 @@ internal sealed class DeviceOperations(
     )
     {
         await ShowAsync(number, context);
+        string? warning = null;
         if (status is DeviceStatus.Deleted)
-            await barred.ForgetAsync(number, context.RequestAborted);
+            warning = await barred.ForgetAsync(number, context.RequestAborted);
         else
             await registry.SetStatusAsync(number, status, context.RequestAborted);
 
         barred.Invalidate();
-        return await ShowAsync(number, context);
+        return await ShowAsync(number, context) with { Warning = warning };
     }
 
     public async Task<IResult> EnrolAsync(HttpContext context)

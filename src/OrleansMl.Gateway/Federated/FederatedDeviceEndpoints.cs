@@ -34,7 +34,7 @@ internal static class FederatedDeviceEndpoints
         Change(
             "forget",
             DeviceStatus.Deleted,
-            "Erase a device's labels and history, and keep it out until it rejoins"
+            "Erase a device's labels, history and updates, and keep it out until it rejoins"
         );
         federated
             .MapPost("/enrolments", (DeviceOperations devices, HttpContext context) =>

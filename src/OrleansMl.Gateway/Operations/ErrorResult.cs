@@ -194,6 +194,8 @@ internal sealed record ErrorResult(
     private static ErrorResult OfBadRequest(BadHttpRequestException exception) =>
         exception.StatusCode switch
         {
+            // A slow link is no fault of the request, and device SDKs decide by the code whether to repeat it.
+            408 => Make(408, ErrorCodes.Timeout, exception.Message, BusySeconds),
             413 => Make(413, ErrorCodes.BodyTooLarge, exception.Message),
             415 => Make(415, ErrorCodes.UnsupportedMediaType, exception.Message),
             // A parameter that could not be bound: ASP.NET Core's own message names it.

@@ -15,9 +15,6 @@ public sealed record PublishedAlias(
     DeviceVersion? Canary = null
 )
 {
-    private const int IdleSeconds = 900;
-    private const int PackagingSeconds = 10;
-
     /// <summary>Returns the device's version, or null if none is published to it.</summary>
     public DeviceVersion? Choose(long device, IReadOnlyDictionary<string, string> labels)
     {
@@ -58,7 +55,6 @@ public sealed record PublishedAlias(
                 _ =>
                     $"{Model}@{version.Number} cannot run on devices. 'oml model devices list {Model}' shows why.",
             },
-            RetryAfterSeconds = IsPackaging(version) ? PackagingSeconds : IdleSeconds,
         };
 
     public DevicePublication ToPublication() =>
@@ -78,6 +74,6 @@ public sealed record PublishedAlias(
             Error = Stable?.Error ?? Canary?.Error,
         };
 
-    private static bool IsPackaging(DeviceVersion? version) =>
+    public static bool IsPackaging(DeviceVersion? version) =>
         version is { Files: null, Error: null };
 }

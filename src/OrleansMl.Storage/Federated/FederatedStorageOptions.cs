@@ -25,4 +25,11 @@ public sealed class FederatedStorageOptions
     /// </summary>
     [Range(1, 30_000)]
     public int MaxLabelSets { get; set; } = 10_000;
+
+    /// <summary>
+    /// A device that has sent no request for this many whole days (UTC) is silent. Jobs neither count nor sample it until its next request.
+    /// Default 2. Raise it if your devices connect less often.
+    /// </summary>
+    [Range(1, 10_000)]
+    public int SilentDays { get; set; } = 2;
 }

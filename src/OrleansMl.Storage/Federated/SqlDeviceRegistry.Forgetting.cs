@@ -10,10 +10,10 @@ internal sealed partial class SqlDeviceRegistry
     private const int NoLabelSet = 0;
     private const int ExpiryBatch = 1_000;
 
-    public async Task ForgetAsync(long number, CancellationToken cancellationToken)
+    public async Task<string?> ForgetAsync(long number, CancellationToken cancellationToken)
     {
         if (await FindAsync(number, cancellationToken) is not { } device)
-            return;
+            return null;
 
         await database.RunAsync(
             "forget a device",
@@ -23,6 +23,16 @@ internal sealed partial class SqlDeviceRegistry
             ("day", Today),
             ("labels", await FindProjectSetAsync(device, cancellationToken))
         );
+
+        // The status comes first: from then on, the ledger itself drops any update that this call misses.
+        var mayDropMasked = !await upgrade.IsOpenAsync(cancellationToken);
+        var isInUse = await database.TransactAsync(
+            "erase a device's updates",
+            (connection, token) =>
+                SqlUpdateLedger.WithdrawAsync(database, connection, number, mayDropMasked, token),
+            cancellationToken
+        );
+        return isInUse ? ForgetWarnings.UpdateInUse : null;
     }
 
     public Task RejoinAsync(ReadOnlyMemory<byte> secretHash, CancellationToken cancellationToken) =>

@@ -48,7 +48,8 @@ internal sealed partial class SqlDeviceRegistry
         );
 
         var update = new SqlStatement(
-            "UPDATE oml_federated_device SET bytes_down = bytes_down + given.down, bytes_up = bytes_up + given.up FROM @rows WHERE number = given.reported AND status <> 3"
+            "UPDATE oml_federated_device SET seen_day = @day, bytes_down = bytes_down + given.down, bytes_up = bytes_up + given.up FROM @rows WHERE number = given.reported AND status <> 3",
+            ("day", Today)
         )
         {
             Rows =

@@ -14,6 +14,9 @@ internal sealed partial class SqlDeviceRegistry
     private readonly SemaphoreSlim _counting = new(1, 1);
     private DeviceCounts? _counts;
 
+    /// <summary>A device that was last seen before this day is silent.</summary>
+    private int FirstRecentDay => Today - options.SilentDays;
+
     public async Task<IReadOnlyList<long>> FilterEligibleAsync(
         CohortDraw draw,
         IReadOnlyList<long> numbers,
@@ -51,7 +54,7 @@ internal sealed partial class SqlDeviceRegistry
             $"SELECT count(*) FROM oml_federated_device WHERE {Eligible(draw)}",
             row => row.GetInt64(0),
             cancellationToken,
-            ("rho", draw.MaxPrivacyRho)
+            ValuesOf(draw)
         );
         var count = counts[0];
         foreach (var block in draw.Except.Distinct().Chunk(MaxBlock))
@@ -69,9 +72,10 @@ internal sealed partial class SqlDeviceRegistry
                 return recent;
             var rows = await database.QueryAsync(
                 "count devices",
-                "SELECT label_set, count(*) FROM oml_federated_device WHERE status = 0 GROUP BY label_set",
+                "SELECT label_set, count(*) FROM oml_federated_device WHERE status = 0 AND seen_day >= @seen GROUP BY label_set",
                 row => (Set: row.GetInt32(0), Count: row.GetInt64(1)),
-                cancellationToken
+                cancellationToken,
+                ("seen", FirstRecentDay)
             );
             var counted = new DeviceCounts(
                 time.GetTimestamp(),
@@ -107,14 +111,16 @@ internal sealed partial class SqlDeviceRegistry
                 $"SELECT number FROM oml_federated_device WHERE number IN ({string.Join(',', numbers)}) AND {Eligible(draw)}",
                 row => row.GetInt64(0),
                 cancellationToken,
-                ("rho", draw.MaxPrivacyRho)
+                ValuesOf(draw)
             ),
         ];
 
     private static string Eligible(CohortDraw draw) =>
-        draw.LabelSets is { } sets
-            ? $"status = 0 AND privacy_rho <= @rho AND label_set IN ({string.Join(',', sets)})"
-            : "status = 0 AND privacy_rho <= @rho";
+        "status = 0 AND seen_day >= @seen AND privacy_rho <= @rho"
+        + (draw.LabelSets is { } sets ? $" AND label_set IN ({string.Join(',', sets)})" : "");
+
+    private (string, object?)[] ValuesOf(CohortDraw draw) =>
+        [("rho", draw.MaxPrivacyRho), ("seen", draw.IncludesSilent ? 0 : FirstRecentDay)];
 
     private sealed record DeviceCounts(long Taken, IReadOnlyDictionary<int, long> ByLabelSet);
 }

@@ -15,7 +15,8 @@ namespace OrleansMl.Storage.Federated;
 internal sealed partial class SqlDeviceRegistry(
     Database database,
     TimeProvider time,
-    FederatedStorageOptions options
+    FederatedStorageOptions options,
+    IClusterUpgrade upgrade
 ) : IDeviceRegistry, IKnownDevices, IDisposable, IDatabaseCache
 {
     private const int SecretHashBytes = 16;

@@ -51,13 +51,27 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger
 
     // A leaf that was never opened gets its row here, so that nothing can open it after the fence.
     public Task FenceAsync(string job, int round, int leaf, CancellationToken cancellationToken) =>
-        _database.RunAsync(
+        _database.TransactAsync(
             "close an aggregator",
-            $"INSERT INTO oml_federated_leaf (job, round, leaf, phase, step, result) VALUES (@job, @round, @leaf, {Fenced}, -1, '') ON CONFLICT (job, round, leaf) DO UPDATE SET phase = {Fenced} WHERE oml_federated_leaf.phase = {Open}",
-            cancellationToken,
-            ("job", job),
-            ("round", round),
-            ("leaf", leaf)
+            async (connection, token) =>
+            {
+                (string, object?)[] which = [("job", job), ("round", round), ("leaf", leaf)];
+                var fenced = await connection.RunAsync(
+                    $"INSERT INTO oml_federated_leaf (job, round, leaf, phase, step, result) VALUES (@job, @round, @leaf, {Fenced}, -1, '') ON CONFLICT (job, round, leaf) DO UPDATE SET phase = {Fenced} WHERE oml_federated_leaf.phase = {Open}",
+                    token,
+                    which
+                );
+
+                // An update may have been on its way, or only in a silo's memory, when its device was forgotten.
+                return fenced == 0
+                    ? 0
+                    : await connection.RunAsync(
+                        $"DELETE FROM oml_federated_update {Round} AND leaf = @leaf AND {OfForgottenDevice}",
+                        token,
+                        which
+                    );
+            },
+            cancellationToken
         );
 
     public Task SealAsync(
@@ -156,7 +170,7 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger
             cancellationToken
         );
 
-    /// <summary>Deletes the content of a round's updates.</summary>
+    /// <summary>Deletes the content of a round's updates, and the rows of devices that were forgotten during the round.</summary>
     private static async Task<int> EmptyAsync(
         DbConnection connection,
         string job,
@@ -167,6 +181,11 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger
         (string, object?)[] which = [("job", job), ("round", round)];
         await connection.RunAsync(
             $"UPDATE oml_federated_leaf SET phase = {Emptied} {Round}",
+            token,
+            which
+        );
+        await connection.RunAsync(
+            $"DELETE FROM oml_federated_update {Round} AND {OfForgottenDevice}",
             token,
             which
         );

@@ -82,6 +82,10 @@ public sealed partial class SecureServer : IDisposable
         var byStep = messages.ToLookup(message => message.Step);
         while (Open is { } step)
         {
+            // An update can be withdrawn until its step closes. Its device then counts as a dropout, whose self mask stays secret.
+            if (step is SecureStep.Update && _closed.Count < closed)
+                _messages[(int)step].Clear();
+
             foreach (var (_, device, content) in byStep[step])
                 Apply(step, device, content);
             if (_closed.Count >= closed)

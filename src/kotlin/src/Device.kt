@@ -71,18 +71,16 @@ public class Device(
     /**
      * Makes the cluster forget this device, and erases its state.
      *
+     * @return A warning if a round in progress can no longer leave out the device's update.
      * @throws OfflineException if the cluster cannot be reached.
      */
-    public suspend fun forget() {
+    public suspend fun forget(): String? =
         try {
-            session {
-                connection.forget()
-                erase()
-            }
+            session { connection.forget().also { erase() } }
         } catch (_: ForgottenException) {
             // An earlier call, the backend or an operator was first.
+            null
         }
-    }
 
     /** Completes an interrupted round, or checks in and works on one round. Being offline is not an error. */
     public suspend fun takePart(): Outcome = attempt(longPoll = false)

@@ -35,7 +35,7 @@ import { Pacing } from "./rounds/pacing.js";
 import { Participation } from "./rounds/participation.js";
 import { PendingRound } from "./rounds/pending-round.js";
 import { personalize } from "./rounds/personalization.js";
-import { type Checkpoint, cancellationCheckpoint, Mutex } from "./scheduling.js";
+import { type Checkpoint, cancellationCheckpoint, jittered, Mutex } from "./scheduling.js";
 import { CURRENT_JOB, erase, FORGOTTEN, isForgotten, readJson, removeWhere } from "./storage/entries.js";
 
 const PAUSE_SECONDS = 5;
@@ -105,16 +105,19 @@ export class Device {
 
     /**
      * Makes the cluster forget this device, and erases its state.
+     * @returns A warning if a round in progress can no longer leave out the device's update.
      * @throws OfflineError if the cluster is unavailable. Nothing was erased.
      */
-    async forget({ signal }: CallOptions = {}): Promise<void> {
+    async forget({ signal }: CallOptions = {}): Promise<string | undefined> {
         try {
-            await this.connect(signal, cancellationCheckpoint(signal), async (connection) => {
-                await connection.forget();
+            return await this.connect(signal, cancellationCheckpoint(signal), async (connection) => {
+                const warning = await connection.forget();
                 await this.erase();
+                return warning;
             });
         } catch (error) {
             if (!saysForgotten(error)) throw error;
+            return undefined;
         }
     }
 
@@ -198,10 +201,10 @@ export class Device {
             // An app may ship before its model is published.
             if (isNotFound(error) && this.models instanceof AliasCache) return notAccepted(messageOf(error));
             if (error instanceof OfflineError) return notAccepted(error.message, this.pacing.backOff(error.retryAfter));
-            if (error instanceof PausedError) return notAccepted(error.message, PAUSE_SECONDS);
+            if (error instanceof PausedError) return notAccepted(error.message, jittered(PAUSE_SECONDS));
             if (error instanceof DeclinedError) return notAccepted(error.message);
             if (error instanceof ClusterError && [403, 409, 413, 422].includes(error.status)) {
-                return notAccepted(error.message, error.retryAfter);
+                return notAccepted(error.message, error.retryAfter && jittered(error.retryAfter));
             }
             throw error;
         }
@@ -223,7 +226,7 @@ export class Device {
 
         const outcome = await this.join(connection, this.job).checkIn(waitSeconds, this.pacing);
         // The next attempt gets the job's version if it was promoted, and another job may follow.
-        return outcome.ended ? { ...outcome, ended: false, retryAfter: AFTER_JOB_SECONDS } : outcome;
+        return outcome.ended ? { ...outcome, ended: false, retryAfter: jittered(AFTER_JOB_SECONDS) } : outcome;
     }
 
     private async switchTo(alias: AliasCache, current: AliasedModel): Promise<void> {

@@ -57,3 +57,9 @@ export class Mutex {
         return result;
     }
 }
+
+/** Keeps devices that fail together from returning together. A long wait can be the appointment for a round. */
+export function jittered(seconds: number): number {
+    const maxJitterSeconds = 10;
+    return seconds + Math.random() * Math.min(seconds / 4, maxJitterSeconds);
+}

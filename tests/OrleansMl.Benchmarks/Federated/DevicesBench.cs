@@ -168,6 +168,7 @@ internal static class DevicesBench
                 new byte[CohortLottery.KeyBytes],
                 number,
                 [],
+                served: default,
                 cancellationToken
             )
         ).Members!;

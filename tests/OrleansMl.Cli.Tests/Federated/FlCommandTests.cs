@@ -14,6 +14,21 @@ public sealed class FlCommandTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task A_job_is_updated_and_forgetting_a_device_prints_the_warning()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        gateway
+            .OnJson("PUT", $"{Root}/phones", Job(FederatedJobPhase.Running, 2))
+            .OnJson("POST", "/api/v1/federated/devices/7/forget", new { Warning = "Too late." });
+
+        var update = await CliRun.Of(gateway, "name: phones", false, Token, "federated-job", "update", "phones", "-");
+        var forget = await CliRun.Of(gateway, "", false, Token, "federated-job", "forget", "7");
+
+        Assert.Equal((0, "name: phones"), (update.Code, gateway.Requests.First().Text));
+        Assert.Equal((0, "device 7 is forgotten\nwarning: Too late.\n"), (forget.Code, forget.Out));
+    }
+
+    [Fact]
     public async Task A_submitted_job_is_followed_round_by_round_to_its_end()
     {
         await using var gateway = await FakeGateway.StartAsync();

@@ -414,7 +414,7 @@ public sealed class DeviceSelectorTests
         Assert.InRange(_selector.CheckIn(Ask(1)).RetryAfterSeconds, 3, 3.3);
 
         Open();
-        Assert.InRange(_selector.CheckIn(Ask(1)).RetryAfterSeconds, 1, 1);
+        Assert.InRange(_selector.CheckIn(Ask(1)).RetryAfterSeconds, 1, 1.1);
         _time.Advance(TimeSpan.FromSeconds(8));
         Assert.InRange(_selector.CheckIn(Ask(1)).RetryAfterSeconds, 8, 8.8);
         // The job has ended, or is paused.
@@ -426,6 +426,33 @@ public sealed class DeviceSelectorTests
         Assert.InRange(_selector.CheckIn(Ask(1)).RetryAfterSeconds, 40, 44);
         _time.Advance(TimeSpan.FromSeconds(60));
         Assert.InRange(_selector.CheckIn(Ask(1)).RetryAfterSeconds, 20, 22);
+    }
+
+    [Fact]
+    public async Task A_device_that_has_had_its_turn_gets_a_place_only_after_the_head_start_of_the_others()
+    {
+        var share = Offer("a", share: 20);
+        Open(share with { Offer = share.Offer with { Reserves = DeviceNumbers.Pack([1, 2]), ReservesAt = Start.AddSeconds(5) } });
+        var waiting = WaitAsync(1, TimeSpan.FromSeconds(15));
+
+        Assert.False(waiting.IsCompleted);
+        Assert.True(_selector.CheckIn(Ask(3)).IsAccepted);
+        Assert.True(_selector.CheckIn(Ask(2, can: DeviceCapabilities.TakesTurns)).IsAccepted);
+
+        _time.Advance(TimeSpan.FromSeconds(6));
+        Assert.True((await waiting).IsAccepted);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3_600)]
+    public void Devices_do_not_return_together_between_two_rounds(int pause)
+    {
+        var share = Offer("a");
+        Open(share with { Offer = share.Offer with { PauseSeconds = pause, Population = 2 } });
+        Open();
+
+        Assert.Distinct(Enumerable.Range(1, 20).Select(i => _selector.CheckIn(Ask(i)).RetryAfterSeconds));
     }
 
     private Task<SelectionResult> WaitAsync(long device, TimeSpan longest) =>

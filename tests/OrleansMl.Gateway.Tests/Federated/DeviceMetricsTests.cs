@@ -8,6 +8,17 @@ namespace OrleansMl.Gateway.Tests.Federated;
 public sealed class DeviceMetricsTests(GatewayCluster cluster)
 {
     [Fact]
+    public async Task A_check_in_without_a_round_shows_that_the_device_is_not_silent()
+    {
+        await using var world = await DeviceGateway.StartAsync(cluster);
+        var device = await world.RegisterAsync();
+
+        await world.CheckInAsync(device.Token);
+
+        Assert.Equal([device.Device], world.Gateway.Services.GetRequiredService<WorldStepCounts>().Contacts);
+    }
+
+    [Fact]
     public async Task Devices_count_once_at_each_step_of_a_round_and_check_ins_by_their_outcome()
     {
         await using var world = await DeviceGateway.StartAsync(cluster);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using OrleansMl.Core.Federated;
 
 namespace OrleansMl.Gateway.Tests.Federated;
@@ -32,6 +33,10 @@ public sealed class WorldStepCounts : IStepCounts
         lock (_told)
             Bytes = (Bytes.Down + down, Bytes.Up + up);
     }
+
+    public ConcurrentQueue<long> Contacts { get; } = new();
+
+    public void RecordContact(long device) => Contacts.Enqueue(device);
 
     public void Reached(string job, int round, string step)
     {

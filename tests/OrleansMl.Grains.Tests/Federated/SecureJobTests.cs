@@ -85,6 +85,87 @@ public sealed class SecureJobTests
             new(name, step < gone ? Devices : Devices - 1);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task The_masked_update_of_a_forgotten_device_is_not_summed_and_no_sum_below_the_quorum_is_unmasked(
+        int forgotten
+    )
+    {
+        await using var world = await JobWorld.StartAsync(realWork: true);
+        await EnrolAsync(world);
+        await world.SubmitAsync(Spec("phones"));
+        using var fleet = await OpenAsync(world, "phones");
+        await fleet.SendAsync(SecureStep.Keys);
+        await fleet.SendAsync(SecureStep.Shares);
+        await fleet.PrepareAsync(SecureStep.Update);
+
+        for (var device = Devices; device > 0; device--)
+        {
+            Assert.True((await fleet.Devices[device - 1].SendAsync(SecureStep.Update)).Accepted);
+            if (device > Devices - forgotten)
+                Assert.Null(await world.Devices.ForgetAsync(device, GrainCluster.Cancel));
+        }
+        fleet.Vanish(forgotten);
+
+        if (forgotten > 1)
+        {
+            var error = await Assert.ThrowsAsync<ConflictException>(() => fleet.PrepareAsync(SecureStep.Unmask));
+            Assert.Contains("No updates were revealed", error.Message);
+            return;
+        }
+
+        await fleet.SendAsync(SecureStep.Unmask);
+        var done = await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
+        double[] expected = [1, 2];
+        Average(expected, fleet.Devices);
+        Assert.Equal(expected, Weights(world, done), Near(Rounding));
+        Assert.Equal([1, 2, 3, 4, 5], world.Ledger.Of("phones", 1).Select(update => update.Device));
+    }
+
+    [Fact]
+    public async Task Forgetting_a_device_warns_once_its_masked_update_is_being_unmasked()
+    {
+        await using var world = await JobWorld.StartAsync(realWork: true);
+        await EnrolAsync(world);
+        await world.SubmitAsync(Spec("phones"));
+        using var fleet = await OpenAsync(world, "phones");
+        foreach (var step in fleet.Steps.SkipLast(1))
+            await fleet.SendAsync(step);
+        await fleet.PrepareAsync(SecureStep.Unmask);
+
+        Assert.Contains("cannot be withdrawn", await world.Devices.ForgetAsync(Devices, GrainCluster.Cancel));
+
+        await Task.WhenAll(fleet.Devices.Select(device => device.SendAsync(SecureStep.Unmask)));
+        var done = await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
+        Assert.Equal(Devices, done.Accepted);
+        await world.UntilAsync(() => Task.FromResult(world.Ledger.Of("phones", 1).Count == Devices - 1));
+    }
+
+    [Fact]
+    public async Task The_plain_update_of_a_forgotten_device_leaves_the_running_sum()
+    {
+        await using var world = await JobWorld.StartAsync(realWork: true);
+        await EnrolAsync(world);
+        var weights = new List<double[]>();
+        foreach (var job in (string[])["without", "withdrawn"])
+        {
+            await world.SubmitAsync(Spec(job) with { Secure = null });
+            var round = (await world.FindRoundAsync(job)).Round;
+            if (job is "withdrawn")
+            {
+                Assert.True((await world.SendAsync(round, Devices)).Accepted);
+                Assert.Null(await world.Devices.ForgetAsync(Devices, GrainCluster.Cancel));
+            }
+
+            for (var device = 1; device < Devices; device++)
+                await world.SendAsync(round, device);
+            weights.Add(Weights(world, await world.WaitAsync(job, FederatedJobPhase.Succeeded)));
+        }
+
+        Assert.Equal(weights[0], weights[1]);
+    }
+
     [Fact]
     public async Task With_too_few_devices_the_round_fails_with_the_reason_and_the_next_opens()
     {
@@ -283,6 +364,13 @@ public sealed class SecureJobTests
         int after = 0,
         Func<long, IDeviceIdentity>? identity = null
     ) => new(world, (await world.FindRoundAsync(job, after)).Round, Devices, identity);
+
+    private static async Task EnrolAsync(JobWorld world) =>
+        await world.Devices.RegisterManyAsync(
+            [.. Enumerable.Range(1, Devices).Select(i => (ReadOnlyMemory<byte>)BitConverter.GetBytes(i))],
+            new Dictionary<string, string>(),
+            GrainCluster.Cancel
+        );
 
     private static double[] Weights(JobWorld world, FederatedJobSnapshot job)
     {

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
@@ -41,7 +42,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
         {
             _database = await TestDatabase.CreateAsync(kind, postgres);
             var options = new FederatedStorageOptions();
-            _tables = new SqlDeviceRegistry(_database.Get<Database>(), _time, options);
+            _tables = new SqlDeviceRegistry(_database.Get<Database>(), _time, options, _database.Get<IClusterUpgrade>());
             (Registry, Ledger) = (
                 _tables,
                 new SqlUpdateLedger(_database.Get<Database>(), _time, options)
@@ -292,6 +293,48 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
+    public async Task A_silent_device_is_neither_counted_nor_sampled_until_its_next_request()
+    {
+        await RegisterAsync(1, 3, Android);
+        _time.Advance(TimeSpan.FromDays(2));
+        Assert.Equal(3, await Registry.CountEligibleAsync(new(), Token));
+
+        _time.Advance(TimeSpan.FromDays(1));
+        await Registry.ReportAsync([new() { Device = 2 }], Token);
+
+        Assert.Equal([2], await Registry.FilterEligibleAsync(new(), [1, 2, 3], Token));
+        Assert.Equal(1, await Registry.CountAsync(null, Token));
+        Assert.Equal(1, await Registry.CountEligibleAsync(new(), Token));
+        Assert.Equal(3, await Registry.CountEligibleAsync(new() { IncludesSilent = true }, Token));
+    }
+
+    [Fact]
+    public async Task A_forgotten_device_loses_its_updates_except_one_that_a_closed_round_still_needs()
+    {
+        await RegisterAsync(1, 5, Android);
+        await CountAsync("finished", 0, 1, 3, 5);
+        await SendAsync("open", 1, 3, 5);
+
+        Assert.Null(await Registry.ForgetAsync(1, Token));
+        Assert.Equal([3, 5], await SendersAsync("finished"));
+        Assert.Equal([3, 5], await SendersAsync("open"));
+
+        // Another gateway has not noticed yet.
+        await SendAsync("open", 1);
+        await Ledger.FenceAsync("open", 1, 1, Token);
+        Assert.Equal(ForgetWarnings.UpdateInUse, await Registry.ForgetAsync(3, Token));
+        await Ledger.FenceAsync("open", 1, 1, Token);
+        Assert.Equal([3, 5], await SendersAsync("open"));
+
+        await Ledger.CountAsync("open", 1, 0.5, Token);
+        Assert.Equal([5], await SendersAsync("open"));
+        Assert.Equal(0.5, (await Registry.FindAsync(3, Token))!.PrivacyRho);
+
+        async Task<List<long>> SendersAsync(string job) =>
+            await Ledger.ReadAsync(job, 1, leaf: 1, withData: false, Token).Select(update => update.Device).ToListAsync(Token);
+    }
+
+    [Fact]
     public async Task A_forgotten_device_expires_unless_it_is_barred_or_still_sends_requests()
     {
         await RegisterAsync(1, 3, Android);
@@ -369,6 +412,12 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     /// <summary>A round of devices that succeeded.</summary>
     private async Task CountAsync(string job, double rho, params long[] devices)
     {
+        await SendAsync(job, devices);
+        await Ledger.CountAsync(job, 1, rho, Token);
+    }
+
+    private async Task SendAsync(string job, params long[] devices)
+    {
         await Ledger.OpenAsync(job, 1, leaves: 2, Token);
         foreach (var device in devices)
             await Ledger.AddAsync(
@@ -386,7 +435,6 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
                 alone: false,
                 Token
             );
-        await Ledger.CountAsync(job, 1, rho, Token);
     }
 
     private Task<IReadOnlyList<DeviceRow>> RegisterAsync(

@@ -11,6 +11,8 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     : IDeviceRegistry,
         IKnownDevices
 {
+    private const int SilentDays = 2;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, long> _secrets = [];
     private readonly SortedDictionary<long, DeviceRow> _devices = [];
@@ -18,6 +20,9 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     private readonly Dictionary<long, DateOnly> _forgotten = [];
     private readonly List<LabelSet> _labelSets = [];
     private readonly Dictionary<(string Job, int Round, long Device), double> _reserved = [];
+
+    /// <summary>Deletes a device's updates from the ledger, and returns whether a round still needs one.</summary>
+    internal Func<long, bool>? Withdraw { get; set; }
 
     private DateOnly Today => DateOnly.FromDateTime(time.GetUtcNow().UtcDateTime);
 
@@ -94,7 +99,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     public Task<long> CountAsync(IReadOnlyList<int>? labelSets, CancellationToken cancellationToken)
     {
         lock (_gate)
-            return Task.FromResult((long)Active(labelSets).Count());
+            return Task.FromResult(_devices.Values.LongCount(device => IsEligible(new() { LabelSets = labelSets }, device)));
     }
 
     public Task<long> CountEligibleAsync(CohortDraw draw, CancellationToken cancellationToken)
@@ -163,8 +168,9 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
             PrivacyRho = Math.Max(0, _devices[device].PrivacyRho + rho),
         };
 
-    private static bool IsEligible(CohortDraw draw, DeviceRow device) =>
+    private bool IsEligible(CohortDraw draw, DeviceRow device) =>
         device.Status == DeviceStatus.Active
+        && (draw.IncludesSilent || device.Seen >= Today.AddDays(-SilentDays))
         && draw.LabelSets?.Contains(device.LabelSet) != false
         && device.PrivacyRho <= draw.MaxPrivacyRho
         && !draw.Except.Contains(device.Number);
@@ -179,7 +185,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
                 foreach (var report in reports)
                 {
                     if (Find(report.Device) is { Status: not DeviceStatus.Deleted } device)
-                        _devices[report.Device] = After(device, report);
+                        _devices[report.Device] = After(device, report) with { Seen = Today };
                 }
             }
             return Task.CompletedTask;
@@ -242,7 +248,19 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
             ]);
     }
 
-    public Task ForgetAsync(long number, CancellationToken cancellationToken)
+    public Task<string?> ForgetAsync(long number, CancellationToken cancellationToken)
+    {
+        Erase(number);
+        return Task.FromResult(Withdraw?.Invoke(number) is true ? ForgetWarnings.UpdateInUse : null);
+    }
+
+    internal bool IsForgotten(long number)
+    {
+        lock (_gate)
+            return Find(number) is { Status: DeviceStatus.Deleted };
+    }
+
+    private void Erase(long number)
     {
         lock (_gate)
         {
@@ -250,7 +268,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
                 _devices.GetValueOrDefault(number)
                 is not { Status: not DeviceStatus.Deleted } device
             )
-                return Task.CompletedTask;
+                return;
 
             var project = _labelSets
                 .Where(set => set.Id == device.LabelSet)
@@ -269,7 +287,6 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
                 PrivacyRho = device.PrivacyRho,
             };
         }
-        return Task.CompletedTask;
     }
 
     public async Task RejoinAsync(
@@ -320,12 +337,6 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     private bool IsKept(long number, DateTimeOffset since) =>
         _forgotten[number] >= DateOnly.FromDateTime(since.UtcDateTime)
         || _devices[number].KeptStatus is not DeviceStatus.Active;
-
-    private IEnumerable<DeviceRow> Active(IReadOnlyList<int>? labelSets) =>
-        _devices.Values.Where(device =>
-            device.Status == DeviceStatus.Active
-            && (labelSets is null || labelSets.Contains(device.LabelSet))
-        );
 
     private int LabelSetOf(IReadOnlyDictionary<string, string> labels)
     {

@@ -19,7 +19,15 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
     [];
 
     /// <summary>The registry in which rounds are counted, if any.</summary>
-    public MemoryDeviceRegistry? Devices { get; set; }
+    public MemoryDeviceRegistry? Devices
+    {
+        get;
+        set
+        {
+            field = value;
+            value?.Withdraw = Withdraw;
+        }
+    }
 
     /// <summary>Delays or fails lookups of sealed leaves, to simulate a database outage.</summary>
     public Func<Task>? Patience { get; set; }
@@ -88,6 +96,11 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
             lock (_gate)
             {
                 _leaves.TryAdd((job, round, leaf), new Leaf());
+                if (!_leaves[(job, round, leaf)].Fenced)
+                    Remove(update =>
+                        (update.Job, update.Round, update.Leaf) == (job, round, leaf)
+                        && IsForgotten(update)
+                    );
                 _leaves[(job, round, leaf)].Fenced = true;
             }
             return Task.CompletedTask;
@@ -217,7 +230,7 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
                 .ToArray()
         )
         {
-            if (contentOnly)
+            if (contentOnly && !IsForgotten(update))
                 _updates[key] = update with { Inline = default };
             else
                 _updates.Remove(key);
@@ -233,6 +246,26 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
             else
                 _leaves.Remove(key);
         }
+    }
+
+    private bool IsForgotten(UpdateEntry update) => Devices?.IsForgotten(update.Device) is true;
+
+    private bool Withdraw(long device)
+    {
+        lock (_gate)
+        {
+            Remove(update =>
+                update.Device == device
+                && _leaves[(update.Job, update.Round, update.Leaf)] is not { Fenced: true, Emptied: false }
+            );
+            return _updates.Keys.Any(key => key.Device == device);
+        }
+    }
+
+    private void Remove(Func<UpdateEntry, bool> matches)
+    {
+        foreach (var (key, _) in _updates.Where(row => matches(row.Value)).ToArray())
+            _updates.Remove(key);
     }
 
     private LedgerResult Add(UpdateEntry update)

@@ -152,6 +152,39 @@ FOREIGN_RESPONSES = {
     "portal": Response(200, {"content-type": "text/html"}, b"<p>Welcome"),
     "checksum": error_response(422, "update_rejected", "checksum"),
 }
+TRANSIENT_RESPONSES = {
+    "slow body": error_response(408, "timeout", headers={"retry-after": 20}),
+    "slow body at release 0.8.0": error_response(408, "invalid_request"),
+    "busy": error_response(429, "overloaded", headers={"retry-after": 20}),
+    "internal": error_response(500, "internal"),
+    "proxy": Response(504, {}),
+}
+
+
+@pytest.mark.parametrize("response", TRANSIENT_RESPONSES)
+def test_a_transient_error_at_any_request_costs_neither_the_loop_nor_the_update(gateway, install, response):
+    gateway.open_round(gateway.model({"w": [0]}))
+    phone = install([example(w=2)])
+
+    for route in ("devices", "check-in", "update"):
+        phone.fault = lambda request, route=route: request.route.endswith(route) and TRANSIENT_RESPONSES[response]
+        outcome = phone.take_part()
+        assert outcome["reason"] and outcome["retryAfter"] > 0 and not outcome["ended"]
+    phone.fault = None
+
+    assert phone.restart(examples=[]).take_part()["accepted"]
+
+
+@pytest.mark.parametrize("status", [403, 429])
+def test_phones_that_fail_together_do_not_return_together(gateway, install, status):
+    gateway.open_round(gateway.model({"w": [0]}))
+    phone = install([example(w=2)])
+    code = "not_selected" if status == 403 else "overloaded"
+    phone.fault = lambda _: error_response(status, code, headers={"retry-after": 100})
+
+    waits = {phone.restart().take_part()["retryAfter"] for _ in range(3)}
+
+    assert len(waits) > 1 and min(waits) >= 100 and max(waits) <= 110
 
 
 @pytest.mark.parametrize("response", FOREIGN_RESPONSES)

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from .drivers import SdkError
-from .network import Response
+from .network import Response, json_response
 from .scripted import ALIAS, DEVICE, example
 
 ROW = example(w=8, b=4)
@@ -300,7 +300,7 @@ def test_an_app_forgets_its_phone_only_when_the_cluster_has(gateway, install):
         phone.call("forget")
     assert weight(phone) == 1
 
-    phone.fault = None
-    for _ in range(2):
-        phone.call("forget")
+    phone.fault = lambda request: gateway.respond(request) and json_response({"warning": "Too late."})
+    for warning in ("Too late.", None):
+        assert phone.call("forget") == warning
         assert gateway.is_forgotten and phone.call("status")["forgotten"]

@@ -91,24 +91,24 @@ def test_the_first_phones_of_a_new_app_version_join_the_open_round(fleet, start)
         assert contribute(fleet.phone(rows(n), labels={"app": "2", "platform": platform}))["round"] == 1
 
 
-def test_a_round_a_pause_and_a_block_outlive_forgetting(fleet, start):
+def test_a_pause_and_a_block_outlive_forgetting(fleet, start):
     phone, *others = (fleet.phone(rows(n)) for n in range(18))
     privacy = {"type": "central", "mechanism": "ftrl", "epsilon": 8, "clip": 0.5}
     fleet.submit(3, rounds=6, model=start, cohort={"sit_out_rounds": 5}, privacy=privacy)
     contribute(phone)
+    assert [contribute(others.pop())["round"] for _ in range(3)] == [1, 1, 2]
 
-    for next_round in (2, 3):
-        fleet.forget(phone)
-        until(lambda: phone.take_part()["forgotten"], "the outcome")
-        assert phone.stored_bytes() < 1000
-        with pytest.raises(SdkError, match="forgotten"):
-            phone.restart().refresh()
+    fleet.forget(phone)
+    until(lambda: phone.take_part()["forgotten"], "the outcome")
+    assert phone.stored_bytes() < 1000
+    with pytest.raises(SdkError, match="forgotten"):
+        phone.restart().refresh()
 
-        assert phone.call("enrolAgain") == phone.number
-        for _ in range(next_round):
-            outcome = phone.take_part()
-            assert not outcome["accepted"] and not outcome["forgotten"]
-            assert contribute(others.pop())["round"] == next_round - 1
+    assert phone.call("enrolAgain") == phone.number
+    for _ in range(2):
+        outcome = phone.take_part()
+        assert not outcome["accepted"] and not outcome["forgotten"]
+        assert contribute(others.pop())["round"] == 2
 
     blocked = others.pop()
     fleet.api("POST", f"federated/devices/{blocked.number}/block", {})

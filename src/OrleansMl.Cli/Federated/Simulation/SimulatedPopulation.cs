@@ -65,6 +65,12 @@ internal sealed class SimulatedPopulation(SimulationSpec spec)
         CancellationToken cancellationToken
     )
     {
+        List<string> capabilities = ["statistics"];
+        if (spec.HeldOut > 0)
+            capabilities.Add("evaluation");
+        if (!Obeys)
+            capabilities.Add("takes_turns");
+
         var sessions = new DeviceSession[spec.Devices];
         for (var i = 0; i < sessions.Length; i++)
         {
@@ -80,8 +86,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec)
                         Labels = spec.Labels,
                         EnrolmentToken = enrolment,
                         LongPollTimeout = Obeys ? TimeSpan.Zero : LongPollTimeout,
-                        Capabilities =
-                            spec.HeldOut > 0 ? ["statistics", "evaluation"] : ["statistics"],
+                        Capabilities = capabilities,
                     }
                 ),
                 cancellationToken

@@ -64,8 +64,9 @@ public static class FederatedRelay
             case ("POST", ["devices"]):
                 return await EnrolAsync(device, request, token);
             case ("POST", ["forget"]):
-                await device.ForgetAsync(token);
-                return RelayResponse.Json(new { });
+                return RelayResponse.Json(
+                    new DeviceForgotten { Warning = await device.ForgetAsync(token) }
+                );
             case ("POST", ["check-in"]):
                 return RelayResponse.Json(
                     await device.CheckInAsync(

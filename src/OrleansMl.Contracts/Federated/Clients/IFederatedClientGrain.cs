@@ -41,11 +41,12 @@ public interface IFederatedClientGrain : IGrainWithStringKey
     Task<FederatedClientStatus?> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Erases the device's labels and history, and denies its requests until <see cref="RejoinAsync"/>. Rounds keep the updates that they
-    /// have accepted. The hash of the ID, the privacy spending and any block are kept for <c>OrleansMl:Federated:Devices:ForgottenDays</c>.
+    /// Erases the device's labels, history and updates, and denies its requests until <see cref="RejoinAsync"/>. Finished rounds keep
+    /// their sums. The hash of the ID, the privacy spending and any block are kept for <c>OrleansMl:Federated:Devices:ForgottenDays</c>.
     /// </summary>
+    /// <returns>A warning if a round in progress can no longer leave out the device's update; otherwise null.</returns>
     [Alias("Forget")]
-    Task ForgetAsync(CancellationToken cancellationToken);
+    Task<string?> ForgetAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns a task, or how long the device must sleep. A request waits for a task for at most 15 seconds.</summary>
     [Alias("CheckIn")]

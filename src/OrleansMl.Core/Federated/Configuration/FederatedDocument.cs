@@ -8,6 +8,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
@@ -220,8 +221,9 @@ public sealed record FederatedDocument : IUsesResources
                     || Says("cohort.overprovision")
                         ? cohort.Overprovision
                         : 1,
-                Quorum = Says("cohort.quorum") ? cohort.Quorum : UsualQuorum(cohort.Size),
+                Quorum = Says("cohort.quorum") ? cohort.Quorum : Quorums.Usual(cohort.Size),
             },
+            HasDefaultQuorum = !Says("cohort.quorum"),
             Work = work with
             {
                 Epochs = work.Steps is null || Says("work.epochs") ? work.Epochs : null,
@@ -276,10 +278,6 @@ public sealed record FederatedDocument : IUsesResources
 
         bool Says(string key) => reading.Places.ContainsKey(key);
     }
-
-    /// <summary>Returns four fifths of the cohort size, rounded up, and at least 2 if the size allows.</summary>
-    private static int UsualQuorum(int size) =>
-        Math.Max(Math.Min(2, size), (int)((4L * size + 4) / 5));
 
     private static TrainingConfig? Read(string config, DocumentParseContext reading)
     {

@@ -20,6 +20,7 @@ public static class CapabilityNames
         ("statistics", DeviceCapabilities.Statistics),
         ("evaluation", DeviceCapabilities.Evaluation),
         ("measure_only", DeviceCapabilities.MeasureOnly),
+        ("takes_turns", DeviceCapabilities.TakesTurns),
     ];
 
     /// <summary>Parses capability names. Unknown names belong to a newer protocol and are ignored.</summary>

@@ -44,4 +44,7 @@ public enum DeviceCapabilities
 
     /// <summary><c>measure_only</c>: cannot train now, and takes only evaluation and statistics tasks.</summary>
     MeasureOnly = 4096,
+
+    /// <summary><c>takes_turns</c>: belongs to a simulation whose devices check in one after another, so none has to give way.</summary>
+    TakesTurns = 1 << 16,
 }

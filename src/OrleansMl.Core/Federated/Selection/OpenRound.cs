@@ -93,10 +93,15 @@ internal sealed class OpenRound
     /// <summary>Checks whether the device belongs to the round's cohort or its reserves, whatever its capabilities.</summary>
     public bool IsEligible(in DeviceRequest request) =>
         HasLabels(request)
-        && (_members is null || IsMember(request.Device.Number) || IsReserve(request.Device.Number))
+        && (_members is null || IsMember(request.Device.Number) || IsReserve(request))
         && Array.BinarySearch(_resting, request.Device.Number) < 0;
 
-    public bool IsReserve(long device) => Array.BinarySearch(_reserves, device) >= 0;
+    /// <summary>Whether the round takes devices as they arrive, but at first only those that have not taken part.</summary>
+    public bool HasHeadStart => _members is null && _reserves.Length > 0;
+
+    public bool IsReserve(in DeviceRequest request) =>
+        Array.BinarySearch(_reserves, request.Device.Number) >= 0
+        && !(HasHeadStart && request.Capabilities.HasFlag(DeviceCapabilities.TakesTurns));
 
     /// <summary>Packs the numbers of the devices that got the task on this silo.</summary>
     public ReadOnlyMemory<byte> PackAdmitted() => DeviceNumbers.Pack([.. _admittedDevices.Order()]);

@@ -86,8 +86,13 @@ public static class Pacing
 
         // Any device may be needed, so none sleeps through a round that opens earlier than expected.
         var seconds = Math.Min(untilNext, paused + (ArrivalFraction * deadline));
-        return Math.Clamp(seconds + (draw * Jitter * (seconds - paused)), MinSeconds, MaxSeconds);
+        var spread = Jitter * Math.Min(seconds, ArrivalFraction * deadline);
+        return Math.Clamp(seconds + (draw * spread), MinSeconds, MaxSeconds * (1 - (draw * Jitter)));
     }
+
+    /// <summary>Raises a wait to a minimum, which has jitter too.</summary>
+    public static double AtLeast(double seconds, double minimum, double draw) =>
+        Math.Max(seconds, minimum * (1 + (draw * Jitter)));
 
     /// <summary>Computes how long a reserve sleeps until it may take a place. Reserves arrive in random order.</summary>
     public static double UntilReservesSeconds(RoundOffer offer, DateTimeOffset now, double draw) =>

@@ -95,7 +95,8 @@ internal sealed class DeviceGrpcService(
     public override Task<ForgetReply> Forget(ForgetRequest request, ServerCallContext context) =>
         RunAsync(context, isOpen: true, async http =>
         {
-            await access.ForgetCallerAsync(http);
+            if (await access.ForgetCallerAsync(http) is { } warning)
+                context.ResponseTrailers.Add("forget-warning", warning);
             return new ForgetReply();
         });
 

@@ -10,6 +10,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Services.Federated.Devices;
+using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Publishing;
 
 namespace OrleansMl.Gateway.Federated.Protocol;
@@ -21,9 +22,12 @@ internal sealed class DeviceModels(
     IProjects projects,
     ICatalog catalog,
     DevicePublications publications,
+    DeviceSelector selector,
     TimeProvider time
 ) : IDatabaseCache
 {
+    private const double PackagingSeconds = 10;
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
     private static readonly CatalogQuery ActiveJobs = new(
         CatalogKinds.FederatedJob,
@@ -64,6 +68,9 @@ internal sealed class DeviceModels(
         return alias.ToModel(version) with
         {
             Job = job,
+            RetryAfterSeconds = selector.DrawIdleSeconds(
+                PublishedAlias.IsPackaging(version) ? PackagingSeconds : double.PositiveInfinity
+            ),
         };
     }
 

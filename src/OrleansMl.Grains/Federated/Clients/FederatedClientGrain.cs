@@ -89,12 +89,13 @@ internal sealed class FederatedClientGrain(
         );
     }
 
-    public async Task ForgetAsync(CancellationToken cancellationToken)
+    public async Task<string?> ForgetAsync(CancellationToken cancellationToken)
     {
         try
         {
-            if (await FindAsync(cancellationToken) is { } row)
-                await registry.ForgetAsync(row.Number, cancellationToken);
+            return await FindAsync(cancellationToken) is { } row
+                ? await registry.ForgetAsync(row.Number, cancellationToken)
+                : null;
         }
         finally
         {

@@ -20,14 +20,16 @@ internal static class DeviceShortage
         if (available >= quorum)
             return null;
 
-        var shortage =
-            $"The job cannot continue with the enrolled devices: a round needs {quorum:N0}, and {available:N0} can take part.";
         var eligible =
             resting.Count == 0
                 ? available
                 : await draws.CountAvailableAsync(spec, [], cancellationToken);
+        var silent = await draws.CountEnrolledAsync(spec, cancellationToken) - eligible;
+        var shortage =
+            $"The job cannot continue with the enrolled devices: a round needs {quorum:N0}, and {available:N0} can take part."
+            + (silent > 0 ? $" {silent:N0} others have been silent for days." : "");
         return eligible == available
-            ? $"{shortage} Enrol more devices{(spec.Cohort.Labels.Count > 0 ? " that match cohort.labels" : "")}, or lower cohort.quorum."
+            ? $"{shortage} Enrol more devices{(spec.Cohort.Labels.Count > 0 ? " that match cohort.labels" : "")}, or lower cohort.quorum {WithUpdate(spec)}."
             : $"{shortage} {eligible - available:N0} of the {eligible:N0} eligible devices sit out. Waiting frees none of them, because their pause is counted in rounds. {Advise(spec, eligible)}";
     }
 
@@ -42,6 +44,10 @@ internal static class DeviceShortage
             : null;
     }
 
+    /// <summary>Names the command that applies a remedy.</summary>
+    public static string WithUpdate(FederatedSpec spec) =>
+        $"with 'oml federated-job update {spec.Name} FILE'";
+
     private static string Advise(FederatedSpec spec, long eligible)
     {
         var cohort = spec.Cohort;
@@ -50,7 +56,7 @@ internal static class DeviceShortage
         if (eligible < cohort.Quorum || (isFtrl && pause < 1))
             return "Enrol more devices, or cancel the job, which registers its latest weights.";
 
-        return $"Enrol more devices, or lower cohort.sit_out_rounds to {pause} with PUT /api/v1/federated/jobs/{spec.Name}."
+        return $"Enrol more devices, or lower cohort.sit_out_rounds to {pause} {WithUpdate(spec)}."
             + (
                 isFtrl
                     ? " The job's ε then allows for the shorter pause, so its budget lasts for fewer rounds."

@@ -198,6 +198,11 @@ internal sealed record FederatedJobState
     [Id(45)]
     public DateTimeOffset ReservesAt { get; init; }
 
+    /// <summary>The packed devices that have had their turn; see <see cref="DeviceTurns"/>.</summary>
+    [Id(100)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ReadOnlyMemory<byte> Contributors { get; init; }
+
     /// <summary>The number of failed rounds that cost no privacy budget.</summary>
     [Id(47)]
     public int UnchargedRounds { get; init; }

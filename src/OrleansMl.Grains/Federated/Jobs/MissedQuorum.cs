@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Services.Federated.Devices;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -12,13 +13,13 @@ internal static class MissedQuorum
     public static int CountDevices(FederatedJobState state, string step) =>
         state.Leaves.Sum(leaf => Math.Max(leaf.Updates, leaf.Steps.GetValueOrDefault(step)));
 
-    /// <summary>Begins the message of a job that lacks updates. It promises progress only if devices were merely absent.</summary>
+    /// <summary>Begins the message of a job that lacks updates. It promises no progress, because absent devices may never return.</summary>
     public static string Introduce(FederatedJobState state, RoundDeviceReports reports)
     {
         var arrived = reports.Steps(selected: 0, accepted: 0, state.Leaves)[RoundSteps.Task];
         return
             reports.Declined is null && reports.Refused.Count == 0 && arrived < state.Round!.Quorum
-            ? JobViews.WaitingPrefix
+            ? "The job is waiting for more devices:"
             : "The job is waiting for devices that can finish its task:";
     }
 
@@ -51,8 +52,14 @@ internal static class MissedQuorum
         if (resting > 0 && state.Population - resting < 2L * plan.Target)
             yield return $"{resting:N0} of the {state.Population:N0} eligible devices sit out (cohort.sit_out_rounds).";
 
+        var remedy = $"If the others have left, lower cohort.size and cohort.quorum {DeviceShortage.WithUpdate(state.Spec)}.";
+        if (Quorums.MayShrink(state.Spec) && plan.Quorum > Quorums.MinReduced)
+            remedy += $" Otherwise the job lowers them once those devices have been silent for days, if {Quorums.MinReduced} remain.";
         if (selected is not { } arrived)
+        {
+            yield return remedy;
             yield break;
+        }
 
         if (cohort.Selection is CohortSelection.Poisson)
         {
@@ -63,6 +70,6 @@ internal static class MissedQuorum
         else if (arrived >= plan.Quorum)
             yield return $"{arrived:N0} devices got the task. Raise cohort.overprovision or cohort.deadline_seconds to allow for those that do not finish.";
         else
-            yield return $"Only {arrived:N0} devices checked in. Lower cohort.quorum, or raise cohort.{(state.Members.IsEmpty ? "deadline_seconds" : "overprovision")}.";
+            yield return $"Only {arrived:N0} devices checked in. To reach more, raise cohort.{(state.Members.IsEmpty ? "deadline_seconds" : "overprovision")}. {remedy}";
     }
 }

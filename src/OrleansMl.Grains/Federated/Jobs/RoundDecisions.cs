@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Models;
 using OrleansMl.Services.Federated.Updates;
 
@@ -158,17 +159,27 @@ internal static class RoundDecisions
         };
     }
 
-    /// <summary>Checks whether the devices whose updates the current round accepts must sit out. Poisson sampling rests all sampled ones.</summary>
-    public static bool SitsOutContributors(FederatedJobState state) =>
+    /// <summary>Checks whether the next selection depends on the current round's contributors. Poisson sampling rests all sampled devices.</summary>
+    public static bool TracksContributors(FederatedJobState state) =>
         !state.IsMeasuring()
-        && GetNextRoundSpec(state).Cohort
-            is { Selection: not CohortSelection.Poisson, SitOutRounds: > 0 };
+        && GetNextRoundSpec(state).Cohort is { Selection: not CohortSelection.Poisson } cohort
+        && (cohort.SitOutRounds > 0 || TakesTurns(state) || !state.Contributors.IsEmpty);
 
-    /// <summary>Returns the packed devices of each round whose contributors sit out next.</summary>
-    public static IReadOnlyList<ReadOnlyMemory<byte>> AddContributors(
+    /// <summary>Records a successful round's packed contributors, who then sit out or give way to other devices.</summary>
+    public static FederatedJobState AddContributors(
         FederatedJobState state,
         ReadOnlyMemory<byte> contributors
-    ) => [.. state.Earlier.Prepend(contributors).Take(GetNextRoundSpec(state).Cohort.SitOutRounds)];
+    ) =>
+        state with
+        {
+            Earlier =
+            [
+                .. state.Earlier.Prepend(contributors).Take(GetNextRoundSpec(state).Cohort.SitOutRounds),
+            ],
+            Contributors = TakesTurns(state)
+                ? DeviceTurns.Add(state.Contributors, contributors, state.Population)
+                : default,
+        };
 
     /// <summary>Returns the state after a failed round, with unchanged weights.</summary>
     /// <param name="state">The state that contains the round.</param>
@@ -227,6 +238,9 @@ internal static class RoundDecisions
         state.Round?.Plan.Measure is { } measure
             ? measure.Scoring is null
             : state.Spec!.Evaluation is { OnDevices: true };
+
+    private static bool TakesTurns(FederatedJobState state) =>
+        state.Population > state.Round!.Target && !state.IsBuffered();
 
     private static bool IsLast(FederatedJobState state) =>
         CountTrained(state) >= GetNextRoundSpec(state).Stop.Rounds

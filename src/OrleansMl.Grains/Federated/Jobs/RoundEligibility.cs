@@ -76,9 +76,12 @@ internal sealed class RoundEligibility(
     private async Task CountAsync(CancellationToken cancellationToken)
     {
         var resting = DeviceNumbers.Unpack(RoundPlans.GetExcludedDevices(host.State).Span);
+        var spec = RoundDecisions.GetNextRoundSpec(host.State);
+        var fitted = await draws.FitAsync(spec, cancellationToken);
+        progress.NextQuorum = fitted.Quorum;
         progress.Shortage = await DeviceShortage.FindAsync(
             draws,
-            host.State.Spec!,
+            spec with { Cohort = fitted },
             resting,
             cancellationToken
         );

@@ -51,15 +51,25 @@ internal sealed class RoundOpener(
             state.SamplingKey,
             state.NextDraw,
             resting,
+            measure is null ? state.Contributors : default,
             cancellationToken
         );
+        var fitted =
+            cohort.Population < spec.Cohort.Size
+                ? await draws.FitAsync(spec, cancellationToken)
+                : spec.Cohort;
 
         var isPoisson = spec.Cohort.Selection is CohortSelection.Poisson;
-        if (cohort.Members is { } drawn && drawn.Count < spec.Cohort.Quorum)
+        if (cohort.Members is { } drawn && drawn.Count < fitted.Quorum)
         {
             var shortage =
-                resting.Count > 0
-                    ? await DeviceShortage.FindAsync(draws, spec, resting, cancellationToken)
+                resting.Count > 0 || cohort.Population < fitted.Quorum
+                    ? await DeviceShortage.FindAsync(
+                        draws,
+                        spec with { Cohort = fitted },
+                        resting,
+                        cancellationToken
+                    )
                     : null;
 
             var isResampled = isPoisson && cohort.Population >= spec.Cohort.Quorum;
@@ -68,12 +78,12 @@ internal sealed class RoundOpener(
                 ResampledCohorts = state.ResampledCohorts + (isResampled ? 1 : 0),
                 OpenAt = Now + StepAttempts.RetryInterval,
                 Error = shortage
-                    ?? $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {spec.Cohort.Quorum}.",
+                    ?? $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {fitted.Quorum}.",
             };
         }
 
         cohort = await draws.ReserveAsync(spec, round, cohort, cancellationToken);
-        if (cohort.Members?.Count < spec.Cohort.Quorum)
+        if (cohort.Members?.Count < fitted.Quorum)
         {
             await draws.RefundAsync(spec, round, cancellationToken);
             return state with
@@ -98,6 +108,9 @@ internal sealed class RoundOpener(
             Now,
             isUpgradeOpen
         );
+        if (fitted.Size < spec.Cohort.Size)
+            plan = plan with { Size = Math.Min(plan.Size, fitted.Size), Quorum = fitted.Quorum };
+
         logger.LogOpened(job, round, plan.Target, plan.Leaves);
         return RoundSchedule.Open(
             state,

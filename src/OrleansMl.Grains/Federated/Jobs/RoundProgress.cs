@@ -25,6 +25,9 @@ internal sealed class RoundProgress(TimeProvider time)
     /// <summary>Why the open round cannot reach its quorum with the enrolled devices, or null.</summary>
     public string? Shortage { get; set; }
 
+    /// <summary>The quorum of a round that opened now, or null if it is unknown.</summary>
+    public int? NextQuorum { get; set; }
+
     /// <summary>Whether this round or the previous one was below its quorum at a deadline.</summary>
     public bool IsWaiting => _waitingSince is not null || MissedQuorumMessage is not null;
 
@@ -50,6 +53,7 @@ internal sealed class RoundProgress(TimeProvider time)
         _failedOver = false;
         _waitingSince = null;
         Shortage = null;
+        NextQuorum = null;
         _reachableAt = Now;
         _deadlineExtension = TimeSpan.Zero;
     }
@@ -111,13 +115,14 @@ internal sealed class RoundProgress(TimeProvider time)
         return lost > TimeSpan.Zero;
     }
 
-    /// <summary>Gives an overdue round another period if it is below its quorum and may wait.</summary>
+    /// <summary>Gives an overdue round another period if it is below its quorum, may wait, and the next round would need as many updates.</summary>
     public bool TryExtend(FederatedJobState state, int selected)
     {
         var plan = state.Round!;
         var verdict = RoundClosingRule.Evaluate(Accepted, plan.Size, plan.Quorum, isLate: true);
         if (
             verdict is not RoundVerdict.Short
+            || NextQuorum < plan.Quorum
             || !(state.IsBuffered() || _failedOver || MayWait(state, selected))
         )
             return false;

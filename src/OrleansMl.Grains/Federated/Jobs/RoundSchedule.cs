@@ -28,7 +28,7 @@ internal static class RoundSchedule
         {
             Round = plan,
             NextDraw = state.NextDraw + 1,
-            ReservesAt = now + (cohort.Deadline * Pacing.ArrivalFraction),
+            ReservesAt = now + HeadStart(state),
             Timetable = null,
         };
         if (rate is null)
@@ -71,6 +71,20 @@ internal static class RoundSchedule
                 }
                 : null,
         };
+
+    /// <summary>
+    /// The time in which reserves get no place. With first-come selection, devices are paced to arrive within a round's usual duration, so
+    /// a longer wait for them would only slow the job.
+    /// </summary>
+    private static TimeSpan HeadStart(FederatedJobState state)
+    {
+        var cohort = state.Spec!.Cohort;
+        var longest = cohort.Deadline * Pacing.ArrivalFraction;
+        var usual = state.PeriodSeconds - cohort.Pause.TotalSeconds;
+        return cohort.Selection is CohortSelection.Arrival
+            ? TimeSpan.FromSeconds(Math.Clamp(usual, 0, longest.TotalSeconds))
+            : longest;
+    }
 
     /// <summary>The time from a deadline until the next devices are due: the job's pause, and an allowance for aggregating the round.</summary>
     private static TimeSpan Gap(CohortSpec cohort) =>

@@ -120,14 +120,11 @@ internal sealed partial class RoundStateMachine
         var next = RoundDecisions.Succeed(state, record, _services.Options.KeepBases);
         next = next with { Trend = (state.Trend ?? new()).Add(record, state.Spec, next.Succeeded) };
 
-        if (RoundDecisions.SitsOutContributors(state))
-            next = next with
-            {
-                Earlier = RoundDecisions.AddContributors(
-                    state,
-                    await _collector.FindDevicesAsync(state.Round!, cancellationToken)
-                ),
-            };
+        if (RoundDecisions.TracksContributors(state))
+            next = RoundDecisions.AddContributors(
+                next,
+                await _collector.FindDevicesAsync(state.Round!, cancellationToken)
+            );
 
         if (result.Statistics is not null)
             await TransitionAsync(

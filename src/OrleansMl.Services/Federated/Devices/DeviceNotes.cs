@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Rounds.Screening;
@@ -5,7 +6,7 @@ using OrleansMl.Core.Federated.Rounds.Screening;
 namespace OrleansMl.Services.Federated.Devices;
 
 /// <summary>
-/// Reports this silo's device activity: bytes transferred, and updates rejected for their content. A rejection counts once per device and
+/// Reports this silo's device activity: each day's first request, bytes transferred, and updates rejected for their content. A rejection counts once per device and
 /// round, so retries are not penalized. Flushes every second and retains data after a failed write. Thread-safe.
 /// </summary>
 internal sealed partial class DeviceNotes : IDisposable
@@ -13,17 +14,29 @@ internal sealed partial class DeviceNotes : IDisposable
     /// <summary>Capacity of the rejection deduplication set (about 50 bytes per entry), which is cleared when full.</summary>
     private const int MaxEntries = 100_000;
 
+    /// <summary>Spreads the writes that all devices would cause after midnight. A device beyond the limit is recorded on a later request.</summary>
+    private const int MaxContactsPerFlush = 1_000;
+
+    private const int DevicesPerWord = 64;
+
     private readonly IDeviceRegistry _devices;
+    private readonly TimeProvider _time;
     private readonly ILogger<DeviceNotes> _logger;
     private readonly DelayedFlush _flush;
     private readonly Lock _gate = new();
     private readonly HashSet<(string Job, int Round, long Device)> _known = [];
     private readonly Dictionary<long, (long Down, long Up)> _moved = [];
+
+    /// <summary>One bit for each device that was recorded on <see cref="_day"/>.</summary>
+    private readonly ConcurrentDictionary<long, ulong> _seen = new();
     private List<DeviceReport> _reports = [];
+    private int _day;
+    private int _contacts;
 
     public DeviceNotes(IDeviceRegistry devices, TimeProvider time, ILogger<DeviceNotes> logger)
     {
         _devices = devices;
+        _time = time;
         _logger = logger;
         _flush = new DelayedFlush(time, () => _ = WriteAsync());
     }
@@ -65,6 +78,32 @@ internal sealed partial class DeviceNotes : IDisposable
         }
     }
 
+    /// <summary>Records a device's request, once a day. Later requests take no lock.</summary>
+    public void RecordContact(long device)
+    {
+        var today = DateOnly.FromDateTime(_time.GetUtcNow().UtcDateTime).DayNumber;
+        var (word, bit) = (device / DevicesPerWord, 1UL << (int)(device % DevicesPerWord));
+        if (Volatile.Read(ref _day) == today && (_seen.GetValueOrDefault(word) & bit) != 0)
+            return;
+
+        lock (_gate)
+        {
+            if (_day != today)
+            {
+                _seen.Clear();
+                Volatile.Write(ref _day, today);
+            }
+
+            if (_contacts >= MaxContactsPerFlush)
+                return;
+
+            _contacts++;
+            _seen[word] = _seen.GetValueOrDefault(word) | bit;
+            _moved.TryAdd(device, default);
+            _flush.Request();
+        }
+    }
+
     public void Dispose() => _flush.Dispose();
 
     private async Task WriteAsync()
@@ -83,6 +122,7 @@ internal sealed partial class DeviceNotes : IDisposable
                 })
             );
             _moved.Clear();
+            _contacts = 0;
         }
         try
         {

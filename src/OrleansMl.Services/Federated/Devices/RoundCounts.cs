@@ -47,6 +47,9 @@ internal sealed class RoundCounts : IStepCounts, IDisposable
     }
 
     /// <inheritdoc/>
+    public void RecordContact(long device) => _notes.RecordContact(device);
+
+    /// <inheritdoc/>
     public void Declined(string job, int round, string requirement) =>
         Change(job, round, counters =>
             Add(counters.Declined, ReportedNames.Choose(requirement, counters.Declined))

@@ -10,7 +10,7 @@ internal sealed record Cohort(
     long Population
 )
 {
-    /// <summary>The sampled devices that replace members who do not check in, sorted.</summary>
+    /// <summary>The devices that get only the places that others leave, sorted.</summary>
     public IReadOnlyList<long> Reserves { get; init; } = [];
 
     /// <summary>The probability with which devices are drawn, if it is so low that they sleep until their round; otherwise null.</summary>

@@ -22,11 +22,13 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
     /// <param name="key">The key of the job's <see cref="CohortLottery"/>.</param>
     /// <param name="number">The draw's number.</param>
     /// <param name="resting">Devices excluded from this round.</param>
+    /// <param name="served">The packed devices that have had their turn, and become members only if the others are too few.</param>
     public async Task<Cohort> DrawAsync(
         FederatedSpec job,
         ReadOnlyMemory<byte> key,
         long number,
         IReadOnlyCollection<long> resting,
+        ReadOnlyMemory<byte> served,
         CancellationToken cancellationToken
     )
     {
@@ -42,7 +44,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         )
             population = await CountAvailableAsync(job, [], cancellationToken);
         if (spec.Selection is CohortSelection.Arrival)
-            return new(sets, null, population);
+            return new(sets, null, population) { Reserves = DeviceNumbers.Unpack(served.Span) };
 
         var draw = new CohortDraw
         {
@@ -51,7 +53,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
             MaxPrivacyRho = FederatedPlanner.MaxDeviceRho(job),
         };
         if (spec.Selection is CohortSelection.Sample)
-            return await SampleAsync(job, draw, key, number, population, cancellationToken);
+            return await SampleAsync(job, draw, key, number, population, served, cancellationToken);
 
         // The noisy sum is divided by the expected cohort size, which needs the exact count. The cached one can be out of date, and includes excluded devices.
         if (job.Privacy is { Type: PrivacyKind.Central })
@@ -104,6 +106,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         ReadOnlyMemory<byte> key,
         long number,
         long population,
+        ReadOnlyMemory<byte> served,
         CancellationToken cancellationToken
     )
     {
@@ -126,11 +129,12 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         var random = new SplitMix64(
             BitConverter.ToUInt64(SHA256.HashData([.. key.Span, .. BitConverter.GetBytes(number)]))
         );
-        for (var i = 0; i < Math.Min(places, order.Length); i++)
+        for (var i = 0; i < order.Length; i++)
         {
             var other = i + random.NextBelow(order.Length - i);
             (order[i], order[other]) = (order[other], order[i]);
         }
+        order = [.. order.OrderBy(DeviceNumbers.Unpack(served.Span).ToHashSet().Contains)];
 
         // Reserving the budgets of reserves would keep them from other jobs.
         var reserves = job.Privacy is { DeviceEpsilon: > 0 }
@@ -180,18 +184,39 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
     }
 
     /// <summary>Counts the devices that could take part in a job's round. Reads all devices.</summary>
-    public async Task<long> CountAvailableAsync(
+    public Task<long> CountAvailableAsync(
         FederatedSpec job,
         IReadOnlyCollection<long> resting,
         CancellationToken cancellationToken
-    )
+    ) => CountAsync(job, new() { Except = resting }, cancellationToken);
+
+    /// <summary>Counts a job's eligible devices, including the silent ones. Reads all devices.</summary>
+    public Task<long> CountEnrolledAsync(FederatedSpec job, CancellationToken cancellationToken) =>
+        CountAsync(job, new() { IncludesSilent = true }, cancellationToken);
+
+    /// <summary>Returns the cohort settings of the job's next round, which are lower than its own if too many devices have fallen silent.</summary>
+    public async Task<CohortSpec> FitAsync(FederatedSpec job, CancellationToken cancellationToken)
     {
-        var draw = new CohortDraw
-        {
-            LabelSets = await FindSetsAsync(job, cancellationToken),
-            Except = resting,
-            MaxPrivacyRho = FederatedPlanner.MaxDeviceRho(job),
-        };
-        return await devices.CountEligibleAsync(draw, cancellationToken);
+        if (!Quorums.MayShrink(job))
+            return job.Cohort;
+
+        var left = await CountAvailableAsync(job, [], cancellationToken);
+        return left < job.Cohort.Size
+            ? Quorums.Shrink(job.Cohort, left, await CountEnrolledAsync(job, cancellationToken))
+            : job.Cohort;
     }
+
+    private async Task<long> CountAsync(
+        FederatedSpec job,
+        CohortDraw draw,
+        CancellationToken cancellationToken
+    ) =>
+        await devices.CountEligibleAsync(
+            draw with
+            {
+                LabelSets = await FindSetsAsync(job, cancellationToken),
+                MaxPrivacyRho = FederatedPlanner.MaxDeviceRho(job),
+            },
+            cancellationToken
+        );
 }

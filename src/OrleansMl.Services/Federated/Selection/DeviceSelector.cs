@@ -26,6 +26,9 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
     // The directory grants quota within this time, and says nothing if the round is full.
     private static readonly TimeSpan QuotaDelay = TimeSpan.FromSeconds(2);
 
+    // A timer can fire just before the clock has reached its time.
+    private static readonly TimeSpan TimerMargin = TimeSpan.FromMilliseconds(20);
+
     private readonly TimeProvider _time;
     private readonly ITrafficRandom _random;
     private readonly double _idleSeconds;
@@ -75,7 +78,11 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
         {
             if (book.Revision < Book.Revision)
                 return;
-            Volatile.Write(ref _book, Book.With(book, _time.GetUtcNow()));
+
+            var before = Book;
+            Volatile.Write(ref _book, before.With(book, _time.GetUtcNow()));
+            foreach (var round in Book.Open.Except(before.Open).Where(round => round.HasHeadStart))
+                _ = WakeReservesAsync(round.Offer.ReservesAt);
             Interlocked
                 .Exchange(ref _applied, new(TaskCreationOptions.RunContinuationsAsynchronously))
                 .SetResult();
@@ -228,7 +235,7 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
     public bool IsEligible(RoundPlan round, in DeviceRequest request) =>
         Book.Find(round.Job, round.Round) is { } known
         && known.IsEligible(request)
-        && !known.IsReserve(request.Device.Number);
+        && !known.IsReserve(request);
 
     /// <summary>Admits an eligible device to one round, waiting for quota if necessary. Returns false once a later round is open, because an absent round may return.</summary>
     public async Task<bool> AdmitAsync(
@@ -288,11 +295,20 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
             SelectorSnapshot.Newest(book.Open, task.Job) switch
             {
                 null => RetryWhenIdle(book, request).RetryAfterSeconds,
-                var open when open.Plan.Round > task.Round => _minRetrySeconds,
+                var open when open.Plan.Round > task.Round => Pacing.AtLeast(
+                    0,
+                    _minRetrySeconds,
+                    _random.NextUnit()
+                ),
                 var open => GetWaitSeconds(open, request),
             }
         );
     }
+
+    /// <summary>Returns how long a device sleeps while it has no job, with jitter.</summary>
+    /// <param name="maxMeanSeconds">A lower mean than <see cref="DeviceOptions.IdleSeconds"/>, if something is about to change.</param>
+    public double DrawIdleSeconds(double maxMeanSeconds = double.PositiveInfinity) =>
+        Pacing.IdleSeconds(Math.Min(_idleSeconds, maxMeanSeconds), _random.NextUnit());
 
     /// <summary>Records an accepted update, so that this silo gives the device no further task in the round.</summary>
     public void Finish(in TaskClaims task, AcceptedUpdate update)
@@ -305,20 +321,34 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
     public AcceptedUpdate? FindAcceptedUpdate(in TaskClaims task) =>
         Book.Find(task.Job, task.Round)?.FindAcceptedUpdate(task.Device);
 
+    /// <summary>Gives the reserves that wait on a connection the places that are left when the head start ends.</summary>
+    private async Task WakeReservesAsync(DateTimeOffset at)
+    {
+        if (at - _time.GetUtcNow() is { Ticks: > 0 } delay)
+        {
+            await Task.Delay(delay + TimerMargin, _time);
+            _waiting.Wake();
+        }
+    }
+
     private SelectionResult Admit(SelectorSnapshot book, OpenRound round, in DeviceRequest request)
     {
         var device = request.Device.Number;
-        if (round.IsReserve(device) && _time.GetUtcNow() is var now && now < round.Offer.ReservesAt)
+        if (round.IsReserve(request) && _time.GetUtcNow() is var now && now < round.Offer.ReservesAt)
         {
-            var seconds = Pacing.UntilReservesSeconds(round.Offer, now, _random.NextUnit());
+            // A device that has had its turn is a reserve in many rounds, and would otherwise return for each of them.
+            var next = RetryAtNextRound(book, request, Reserve);
+            if (round.HasHeadStart)
+                return next;
 
             // The members may fill the round before then, and the device may be a member of the next one.
-            var next = RetryAtNextRound(book, request, Reserve);
+            var draw = _random.NextUnit();
+            var seconds = Pacing.UntilReservesSeconds(round.Offer, now, draw);
             return next with
             {
                 RetryAfterSeconds = Math.Min(
                     next.RetryAfterSeconds,
-                    Math.Max(_minRetrySeconds, seconds)
+                    Pacing.AtLeast(seconds, _minRetrySeconds, draw)
                 ),
             };
         }
@@ -363,15 +393,11 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
         // Devices that can all stay connected finish rounds faster than a timetable allows for.
         var isConnected = request.IsConnected && round.Offer.Population <= _maxWaiting;
         var device = isConnected ? (long?)null : request.Device.Number;
-        return Math.Max(
+        var draw = _random.NextUnit();
+        return Pacing.AtLeast(
+            Pacing.RetryAfterSeconds(round.Offer, round.ClosedAt, _time.GetUtcNow(), device, draw),
             _minRetrySeconds,
-            Pacing.RetryAfterSeconds(
-                round.Offer,
-                round.ClosedAt,
-                _time.GetUtcNow(),
-                device,
-                _random.NextUnit()
-            )
+            draw
         );
     }
 
@@ -385,7 +411,7 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
             last = book.Closed[0];
 
         var reason = request.Job is null ? NoRound : NoSuchRound;
-        var idleSeconds = Pacing.IdleSeconds(_idleSeconds, _random.NextUnit());
+        var idleSeconds = DrawIdleSeconds();
         if (last is null)
             return new SelectionResult(null, idleSeconds, reason);
 

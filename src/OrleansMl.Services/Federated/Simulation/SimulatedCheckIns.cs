@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Services.Federated.Selection;
 
@@ -52,7 +53,7 @@ internal sealed class SimulatedCheckIns(
             await progress.SaveAsync(round.Round, _visits, cancellationToken);
             foreach (var device in Choose(round, cancellationToken))
             {
-                if (!await selector.AdmitAsync(round, fleet.RequestOf(device), cancellationToken))
+                if (!await selector.AdmitAsync(round, RequestOf(device), cancellationToken))
                     break;
                 counts.Reached(job, round.Round, RoundSteps.Task);
                 _ = runs.Start(device, round, isRepeated: false);
@@ -107,12 +108,18 @@ internal sealed class SimulatedCheckIns(
             if (
                 !seen.Add(device)
                 || runs.IsBarred(device)
-                || !selector.IsEligible(round, fleet.RequestOf(device))
+                || !selector.IsEligible(round, RequestOf(device))
             )
                 continue;
             yield return device;
             chosen++;
         }
+    }
+
+    private DeviceRequest RequestOf(int device)
+    {
+        var request = fleet.RequestOf(device);
+        return request with { Capabilities = request.Capabilities | DeviceCapabilities.TakesTurns };
     }
 
     private int Peek(CancellationToken cancellationToken)

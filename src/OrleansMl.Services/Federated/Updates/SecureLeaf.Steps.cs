@@ -66,6 +66,11 @@ internal sealed partial class SecureLeaf
     {
         _since = _time.GetTimestamp();
         _stragglers = null;
+
+        // Withdrawn updates show only once their step has closed, and may have left too few.
+        if (server.Open is > SecureStep.Update and var open && !MayUnmask(server))
+            _failure ??= $"{DescribeUnfinished(server, open)} No updates were revealed.";
+
         var moved = _moved;
         _moved = NewSignal();
         moved.SetResult();

@@ -245,8 +245,8 @@ internal sealed partial class SecureLeaf : IDisposable
         {
             SecureStep.Keys when server.Count(open) < _form.Plan.Quorum =>
                 $"only {server.Count(open)} of the {_form.Plan.Quorum} required devices finished training in time.",
-            SecureStep.Update when !MayUnmask(server) =>
-                $"only {server.Count(open)} of the {_form.Plan.Quorum} required updates were received.",
+            >= SecureStep.Update when !MayUnmask(server) =>
+                $"only {server.Count(SecureStep.Update)} of the {_form.Plan.Quorum} required updates were received.",
             _ => $"{_group.Name}: the round timed out during step {open}.",
         };
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Services.Federated.Rounds;
 
@@ -19,7 +20,7 @@ internal sealed partial class UpdateAccumulator(
 
     private readonly SemaphoreSlim _opening = new(MaxOpen);
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Dictionary<(int BaseRound, long Device), Task> _folds = [];
+    private readonly Dictionary<(int BaseRound, long Device, ArtifactId Content), Task> _folds = [];
     private LeafSum? _sum;
     private Task _reading = Task.CompletedTask;
 
@@ -29,12 +30,12 @@ internal sealed partial class UpdateAccumulator(
     /// <summary>Adds an update that is in the ledger. Duplicates are ignored.</summary>
     public void Add(UpdateEntry update)
     {
-        var key = (update.BaseRound, update.Device);
+        var key = KeyOf(update);
         if (!_folds.ContainsKey(key))
             _folds.Add(key, form.OneByOne ? Task.CompletedTask : FoldAsync(update));
     }
 
-    public bool Has(UpdateEntry update) => _folds.ContainsKey((update.BaseRound, update.Device));
+    public bool Has(UpdateEntry update) => _folds.ContainsKey(KeyOf(update));
 
     /// <summary>Adds ledger updates unknown to this activation, after a failover or a lost ledger response. Failures are left to <see cref="SumAsync"/>.</summary>
     public Task CatchUpAsync()
@@ -66,8 +67,8 @@ internal sealed partial class UpdateAccumulator(
     {
         await _reading;
         await SettleAsync();
-        // Start over if an addition failed or an update was never persisted, since neither can be subtracted.
-        var counting = rows.Select(static row => (row.BaseRound, row.Device)).ToHashSet();
+        // Start over if an addition failed, or an update was withdrawn or never persisted, since none can be subtracted.
+        var counting = rows.Select(KeyOf).ToHashSet();
         if (_sum is { Broken: true } || !_folds.Keys.All(counting.Contains))
             Reset();
         foreach (var (key, fold) in _folds.Where(f => !f.Value.IsCompletedSuccessfully).ToList())
@@ -91,6 +92,10 @@ internal sealed partial class UpdateAccumulator(
         _sum?.Dispose();
         _sum = null;
     }
+
+    // A device that withdraws its update and rejoins may send another.
+    private static (int, long, ArtifactId) KeyOf(UpdateEntry update) =>
+        (update.BaseRound, update.Device, update.Content);
 
     private async Task TakeAllAsync(CancellationToken cancellationToken)
     {

@@ -54,6 +54,7 @@ internal class Gateways(urls: List<String>, private val transport: Transport) {
                 OfflineException("${urls[current]} returned HTTP ${response.status}, not as a gateway.", retryAfter)
             reason == "forgotten" -> ForgottenException()
             reason == "checksum" -> OfflineException(message)
+            response.status in TRANSIENT -> OfflineException(message, retryAfter)
             code == ErrorCodes.UNAUTHORIZED || code in ErrorCodes.endingTask ->
                 ClusterException(message, code, reason, retryAfter)
             else -> OfflineException(message, retryAfter)
@@ -64,5 +65,6 @@ internal class Gateways(urls: List<String>, private val transport: Transport) {
         const val RECEIVED = "OML-Received"
         private const val RANGE_NOT_SATISFIABLE = 416
         private val SUCCESS = 200..299
+        private val TRANSIENT = setOf(408, 429) + (500..599)
     }
 }

@@ -50,15 +50,15 @@ internal class Participation(
             library.store.remove(FAILURES)
             outcome
         } catch (error: WorkGate.Closed) {
-            Outcome(reason = error.message, retryAfter = PAUSE)
+            Outcome(reason = error.message, retryAfter = PAUSE.jittered())
         } catch (error: ClusterException) {
             // A block may be lifted, and a model may be published later.
             val isUnpublished = follower != null && error.code == ErrorCodes.NOT_FOUND
             if (error.code != ErrorCodes.NOT_SELECTED && !isUnpublished) throw error
-            Outcome(reason = error.message, retryAfter = error.retryAfter ?: PAUSE)
+            Outcome(reason = error.message, retryAfter = (error.retryAfter ?: PAUSE).jittered())
         } catch (error: OfflineException) {
             val backoff = backOff(limit = if (longPoll) PAUSE else MAX_BACKOFF)
-            Outcome(reason = error.message, retryAfter = error.retryAfter ?: backoff)
+            Outcome(reason = error.message, retryAfter = error.retryAfter?.jittered() ?: backoff)
         } finally {
             // A phone should not hold the memory of training between wake-ups.
             graphs?.close()
@@ -85,7 +85,7 @@ internal class Participation(
         val outcome = alias.job?.let { checkIn(it, data, longPoll) }
             ?: Outcome(reason = "${library.name} has no job now.", retryAfter = alias.retryAfter ?: PAUSE)
         // A later job may come.
-        return if (outcome.ended) outcome.copy(ended = false, retryAfter = SHORT_PAUSE) else outcome
+        return if (outcome.ended) outcome.copy(ended = false, retryAfter = SHORT_PAUSE.jittered()) else outcome
     }
 
     private suspend fun checkIn(name: String, data: LocalData, longPoll: Boolean): Outcome {
@@ -170,7 +170,7 @@ internal class Participation(
                 else -> error.retryAfter ?: if (error.code in ErrorCodes.outdated) SHORT_PAUSE else PAUSE
             }
             outbox.discard()
-            Outcome(job = task.job, reason = error.message, retryAfter = retryAfter)
+            Outcome(job = task.job, reason = error.message, retryAfter = retryAfter.jittered())
         }
 
     private suspend fun work(task: Task, data: LocalData): Contribution {
@@ -196,6 +196,9 @@ internal class Participation(
         return Graphs(library.manifestOf(info), options.threads).also { graphs = it }
     }
 
+    /** Keeps devices that fail together from returning together. A long wait can be the appointment for a round. */
+    private fun Duration.jittered(): Duration = this + minOf(this / 4, MAX_JITTER) * Random.nextDouble()
+
     private companion object {
         val CAPABILITIES = listOf("graph", "int8", "int4", "top_k", "random_mask", "noise", "secure")
         val TRAINING = listOf("control", "clusters")
@@ -203,6 +206,7 @@ internal class Participation(
         val PAUSE = 30.seconds
         val SHORT_PAUSE = 1.seconds
         val MAX_BACKOFF = 30.minutes
+        val MAX_JITTER = 10.seconds
         const val FAILURES = "failures"
         const val MIN_JITTER = 0.5
     }

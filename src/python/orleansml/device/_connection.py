@@ -20,7 +20,7 @@ from ._store import Store
 PART_BYTES = 1 << 20
 FORGOTTEN = "forgotten"
 
-TASK_REJECTIONS = {
+_TASK_REJECTIONS = {
     "invalid_request",
     "invalid_input",
     "not_selected",
@@ -69,7 +69,13 @@ def is_temporary(error: OrleansMlError) -> bool:
     """Returns whether the cluster was busy or not reached, so that the same request may succeed later."""
     if error.status is None:
         return isinstance(error, UnavailableError)
-    return error.code not in {*TASK_REJECTIONS, "unauthorized"}
+    is_busy = error.status in (HTTPStatus.REQUEST_TIMEOUT, HTTPStatus.TOO_MANY_REQUESTS)
+    is_down = error.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+    return is_busy or is_down or error.code not in {*_TASK_REJECTIONS, "unauthorized"}
+
+
+def ends_task(error: OrleansMlError) -> bool:
+    return error.code in _TASK_REJECTIONS and not is_temporary(error)
 
 
 class Connection:

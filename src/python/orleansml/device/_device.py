@@ -2,7 +2,6 @@
 
 import math
 import os
-import random
 import threading
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
@@ -21,7 +20,7 @@ from ._examples import Examples, as_examples
 from ._files import FileCache
 from ._interruption import Declined, Interrupted, Interruption
 from ._local_model import LocalModel, Resources
-from ._participation import PAUSE_SECONDS, SHORT_PAUSE_SECONDS, LocalData, Participation, failure
+from ._participation import PAUSE_SECONDS, SHORT_PAUSE_SECONDS, LocalData, Participation, failure, jittered
 from ._provider import CPU, Provider, ProviderStatus
 from ._results import DeviceStatus, Outcome, Personalization
 from ._store import Store
@@ -128,15 +127,20 @@ class Device:
             self._store.remove(FORGOTTEN)
             return number
 
-    def forget(self) -> None:
-        """Makes the cluster forget this device, and erases its state. While offline, it fails and erases nothing."""
+    def forget(self) -> str | None:
+        """Makes the cluster forget this device, and erases its state. While offline, it fails and erases nothing.
+
+        Returns a warning if a round in progress can no longer leave out the device's update.
+        """
+        warning: str | None = None
         try:
             with self._session(Interruption()):
-                self._connection.call("POST", "forget", json_body({}))
+                warning = self._connection.call("POST", "forget", json_body({})).json().get("warning")
                 self._erase()
         except OrleansMlError as error:
             if not is_forgotten(error):
                 raise
+        return warning
 
     def status(self) -> DeviceStatus:
         """Returns the version that predicts, and whether the device was forgotten. It works offline."""
@@ -235,7 +239,7 @@ class Device:
             with self._session(interruption):
                 outcome = self._participate(wait_seconds)
         except Interrupted as interrupted:
-            return Outcome(reason=str(interrupted), retry_after=PAUSE_SECONDS)
+            return Outcome(reason=str(interrupted), retry_after=jittered(PAUSE_SECONDS))
         except OrleansMlError as error:
             if is_forgotten(error):
                 return Outcome(reason=str(error), ended=True, forgotten=True)
@@ -245,7 +249,7 @@ class Device:
                 raise
             # The first retries come soon, because a round may still be waiting for this device.
             self._failures += 1
-            return failure(self._name, error, min(self._failures**2, PAUSE_SECONDS) * random.uniform(0.5, 1))
+            return failure(self._name, error, min(self._failures**2, PAUSE_SECONDS))
 
         self._failures = 0
         return outcome
@@ -282,7 +286,7 @@ class Device:
 
         outcome = self._join(job).check_in(data, wait_seconds)
         # The next attempt gets the job's version if it was promoted, and another job may follow.
-        return replace(outcome, ended=False, retry_after=SHORT_PAUSE_SECONDS) if outcome.ended else outcome
+        return replace(outcome, ended=False, retry_after=jittered(SHORT_PAUSE_SECONDS)) if outcome.ended else outcome
 
     def _join(self, job: str) -> Participation:
         if self._job is None or self._job.job != job:

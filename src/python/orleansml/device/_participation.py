@@ -1,6 +1,7 @@
 """A device's check-ins and rounds in one job."""
 
 import logging
+import random
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
@@ -11,7 +12,7 @@ from .._bodies import given, json_body
 from .._transport import Json
 from ..errors import ConflictError, NotFoundError, OrleansMlError, UnavailableError
 from ._checkpoint import Checkpoint
-from ._connection import TASK_REJECTIONS, Connection, is_forgotten
+from ._connection import Connection, ends_task, is_forgotten
 from ._examples import ExampleError, Examples
 from ._graph_training import ALL_STRATEGIES, GraphTraining
 from ._interruption import Declined, Interrupted
@@ -25,6 +26,7 @@ from ._update import local_weights, train_update
 
 PAUSE_SECONDS = 30.0
 SHORT_PAUSE_SECONDS = 1.0
+_MAX_JITTER_SECONDS = 10.0
 
 log = logging.getLogger("orleansml.device")
 
@@ -76,10 +78,10 @@ class Participation:
         if (current := self._progress())["ended"]:
             return self._end(current)
 
-        pause = assignment.get("retryAfterSeconds", PAUSE_SECONDS)
         if declined:
-            return failure(self.job, declined, pause)
-        return Outcome(reason=assignment.get("reason"), retry_after=pause)
+            log.warning("%r: %s", self.job, declined)
+        pause = assignment.get("retryAfterSeconds", jittered(PAUSE_SECONDS))
+        return Outcome(reason=str(declined) if declined else assignment.get("reason"), retry_after=pause)
 
     def refresh(self) -> None:
         self._download(self._current())
@@ -132,7 +134,7 @@ class Participation:
             else:
                 self._connection.upload(assignment["task"], self._round.read("update"))
         except OrleansMlError as error:
-            if is_forgotten(error) or not (isinstance(error, Declined) or error.code in TASK_REJECTIONS):
+            if is_forgotten(error) or not (isinstance(error, Declined) or ends_task(error)):
                 raise
             if error.reason == "checksum":
                 return failure(self.job, error, SHORT_PAUSE_SECONDS)
@@ -249,6 +251,11 @@ class Participation:
             self._download(latest)
 
 
+def jittered(seconds: float) -> float:
+    """Keeps devices that fail together from returning together. A long wait can be the appointment for a round."""
+    return seconds + random.uniform(0, min(seconds / 4, _MAX_JITTER_SECONDS))
+
+
 def failure(name: str, error: OrleansMlError, pause_seconds: float) -> Outcome:
     log.warning("%r: %s", name, error)
-    return Outcome(reason=str(error), retry_after=error.retry_after or pause_seconds)
+    return Outcome(reason=str(error), retry_after=jittered(error.retry_after or pause_seconds))

@@ -56,8 +56,9 @@ export class Connection {
         return fromJson((await this.send({ method: "GET", path: this.path })).body);
     }
 
-    async forget(): Promise<void> {
-        await this.send({ method: "POST", path: "forget", headers: JSON_CONTENT, body: "{}" });
+    async forget(): Promise<string | undefined> {
+        const { body } = await this.send({ method: "POST", path: "forget", headers: JSON_CONTENT, body: "{}" });
+        return fromJson<{ warning?: string | null }>(body).warning ?? undefined;
     }
 
     async checkIn(

@@ -1,6 +1,6 @@
 import { fromJson } from "../encoding/bytes.js";
 import { ClusterError, messageOf, OfflineError } from "../errors.js";
-import { sleep, throwIfAborted } from "../scheduling.js";
+import { jittered, sleep, throwIfAborted } from "../scheduling.js";
 
 const TIMEOUT_SECONDS = 15;
 const MIN_BYTES_PER_SECOND = 10_000;
@@ -57,7 +57,7 @@ export class Transport {
 
                 const seconds = error.retryAfter ?? 0.2;
                 if (attempt > this.urls.length || seconds > MAX_RETRY_SECONDS) throw error;
-                await sleep(seconds, request.signal);
+                await sleep(jittered(seconds), request.signal);
             }
         }
     }
@@ -77,7 +77,8 @@ export class Transport {
                 retryAfter,
             );
         }
-        if (!FINAL_CODES.includes(code)) throw new OfflineError(error, retryAfter);
+        const isTransient = status === 408 || status === 429 || status >= 500;
+        if (isTransient || !FINAL_CODES.includes(code)) throw new OfflineError(error, retryAfter);
         throw new ClusterError(error, status, code, reason, retryAfter);
     }
 

@@ -1,6 +1,6 @@
 import { fromJson, toJson } from "../encoding/bytes.js";
 import type { CurrentModel, NoTask, Task } from "../protocol/messages.js";
-import { sleep } from "../scheduling.js";
+import { jittered, sleep } from "../scheduling.js";
 import type { Store } from "../storage/store.js";
 
 const ENTRY = "last-task";
@@ -18,7 +18,7 @@ export class Pacing {
     /** Returns the seconds to wait while offline. They start low, because the steps of secure aggregation are short. */
     backOff(requested?: number): number {
         const seconds = Math.min(MAX_BACKOFF_SECONDS, 1.5 ** this.failures++);
-        return requested ?? seconds * (0.5 + Math.random() / 2);
+        return requested ? jittered(requested) : seconds * (0.5 + Math.random() / 2);
     }
 
     resetBackOff(): void {

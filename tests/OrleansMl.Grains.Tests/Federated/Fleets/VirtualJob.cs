@@ -184,12 +184,12 @@ internal sealed class VirtualJob
                     Result = result,
                 },
                 keepBases: 1
-            ) with
-            {
-                Earlier = RoundDecisions.SitsOutContributors(_state)
-                    ? RoundDecisions.AddContributors(_state, DeviceNumbers.Pack([.. _contributors]))
-                    : _state.Earlier,
-            };
+            );
+            if (RoundDecisions.TracksContributors(_state))
+                _state = RoundDecisions.AddContributors(
+                    _state,
+                    DeviceNumbers.Pack([.. _contributors])
+                );
         }
         DueAt = VirtualClock.SecondsOf(_state.OpenAt!.Value);
     }

@@ -199,7 +199,7 @@ public sealed class RoundStateMachineTests
     }
 
     [Fact]
-    public async Task A_job_promises_to_continue_only_while_its_devices_are_merely_absent()
+    public async Task A_job_that_lacks_devices_names_the_cause_and_the_remedy()
     {
         await StartAsync("cohort: {size: 2, deadline_seconds: 60}");
         await EnrolAsync(1);
@@ -211,13 +211,14 @@ public sealed class RoundStateMachineTests
 
         await EnrolAsync(2);
         await PassAsync(TimeSpan.FromMinutes(1));
-        Assert.StartsWith(JobViews.WaitingPrefix, _host.Machine.CreateSnapshot().Error);
+        Assert.StartsWith("The job is waiting for more devices", _host.Machine.CreateSnapshot().Error);
+        Assert.Contains("oml federated-job update job", _host.Machine.CreateSnapshot().Error);
 
         _host.Machine.Progress.DeviceReports.Take(
             "silo",
             new() { Declined = new Dictionary<string, int> { ["memory"] = 2 } }
         );
-        Assert.DoesNotContain("automatically", _host.Machine.CreateSnapshot().Error);
+        Assert.Contains("devices that can finish its task", _host.Machine.CreateSnapshot().Error);
     }
 
     [Theory]
@@ -247,6 +248,50 @@ public sealed class RoundStateMachineTests
         await SealAsync(updates: 0);
         Assert.True(_host.State.IsIn(RoundPhase.Open));
         Assert.Equal([3, 4], DeviceNumbers.Unpack(_host.State.Earlier.Single().Span));
+    }
+
+    [Theory]
+    [InlineData("size: 20}", 12, 10)]
+    [InlineData("size: 20}\nsecure: {enabled: true}", 12, 10)]
+    [InlineData("size: 20, selection: sample}", 12, 10)]
+    [InlineData("size: 20}\nstrategy: {type: fedbuff}", 12, 10)]
+    [InlineData("size: 20}", 7, null)]
+    [InlineData("size: 20, quorum: 16}", 12, null)]
+    [InlineData("size: 20}\naggregation: {rule: median}", 12, null)]
+    [InlineData("size: 20}\nprivacy: {type: central, epsilon: 8, noise: 10, clip: 1}", 12, null)]
+    public async Task After_devices_have_fallen_silent_a_job_continues_with_the_others_or_names_the_remedy(
+        string cohort,
+        int left,
+        int? quorum
+    )
+    {
+        _host = new(Parse($"cohort: {{{cohort}"));
+        for (byte device = 1; device <= 24; device++)
+            await EnrolAsync(device);
+        await PrepareAsync();
+
+        for (var day = 1; day <= 3; day++)
+        {
+            Assert.Equal(16, _host.State.Round!.Quorum);
+            await _host.Devices.ReportAsync(
+                [.. Enumerable.Range(1, left).Select(device => new DeviceReport { Device = device })],
+                Token
+            );
+            await PassAsync(TimeSpan.FromDays(1));
+            await SealAsync(updates: 0);
+        }
+        await PassAsync(TimeSpan.FromHours(1));
+        await SealAsync(updates: 0);
+
+        var job = _host.Machine.CreateSnapshot();
+        Assert.Equal(quorum ?? 16, _host.State.Round!.Quorum);
+        if (quorum is null)
+            Assert.Contains(
+                $"{24 - left} others have been silent for days. Enrol more devices, or lower cohort.quorum with 'oml",
+                job.Error
+            );
+        else
+            Assert.Contains($"aimed for {left} updates with a quorum of {quorum}", job.Notes![^1]);
     }
 
     [Fact]

@@ -210,7 +210,7 @@ internal sealed class ScriptedJobHost
         CancellationToken cancellationToken
     ) => throw new NotSupportedException();
 
-    public Task ContinueAsync() => throw new NotSupportedException();
+    public Task ContinueAsync() => Task.CompletedTask;
 
     public ValueTask Refresh(
         MembershipVersion minimumVersion = default,
