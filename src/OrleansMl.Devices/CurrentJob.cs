@@ -60,7 +60,13 @@ internal sealed class CurrentJob(
 
         var outcome = await Join(job).TakePartAsync(session, examples, wait, interruption);
         // The next attempt gets the job's version if it was promoted, and another job may follow.
-        return outcome.Ended ? outcome with { Ended = false, RetryAfter = DeviceWaits.Jittered(AfterJob) } : outcome;
+        return outcome.Ended
+            ? outcome with
+            {
+                Ended = false,
+                RetryAfter = DeviceWaits.Jittered(AfterJob),
+            }
+            : outcome;
     }
 
     public Task WaitAsync(

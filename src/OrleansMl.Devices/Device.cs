@@ -361,10 +361,15 @@ public sealed class Device : IDisposable
         }
         catch (NotSupportedException error)
         {
-            return new RoundOutcome { Reason = error.Message, RetryAfter = DeviceWaits.DrawPause() };
+            return new RoundOutcome
+            {
+                Reason = error.Message,
+                RetryAfter = DeviceWaits.DrawPause(),
+            };
         }
     }
 
     /// <summary>Doubles from 2 to 32 s, so that a brief outage does not cost the device its round.</summary>
-    private TimeSpan BackOff() => DeviceWaits.Jittered(ShortPause * (1 << Math.Min(_failures++, 4)));
+    private TimeSpan BackOff() =>
+        DeviceWaits.Jittered(ShortPause * (1 << Math.Min(_failures++, 4)));
 }

@@ -136,7 +136,9 @@ internal static class FlCommand
             (session, changed) =>
             {
                 FlText.Notes(session, changed);
-                session.Line($"job {changed.Spec.Name} uses the new settings from its next round on");
+                session.Line(
+                    $"job {changed.Spec.Name} uses the new settings from its next round on"
+                );
             }
         );
     }
@@ -153,7 +155,10 @@ internal static class FlCommand
             async session => new
             {
                 Device = session.Get(device),
-                Warning = await session.Client.Federated.ForgetDeviceAsync(session.Get(device), session.Stopping),
+                Warning = await session.Client.Federated.ForgetDeviceAsync(
+                    session.Get(device),
+                    session.Stopping
+                ),
             },
             (session, forgotten) =>
             {

@@ -162,7 +162,8 @@ public sealed class FederatedClient : IFederatedClient
     )
     {
         ArgumentNullException.ThrowIfNull(document);
-        return Path(job).PutAsync<FederatedJobSnapshot>(GatewayContent.Yaml(document), cancellationToken);
+        return Path(job)
+            .PutAsync<FederatedJobSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
     /// <summary>Erases a device's labels, history and updates, and keeps it out until its app enrols it again. Repeating the call is harmless.</summary>
@@ -170,7 +171,10 @@ public sealed class FederatedClient : IFederatedClient
     /// <param name="cancellationToken">Cancels the wait for the response, but the device may already have been forgotten.</param>
     /// <returns>A warning if a round in progress can no longer leave out the device's update; otherwise null.</returns>
     /// <exception cref="OrleansMlException">The device does not exist, or the cluster did not respond.</exception>
-    public async Task<string?> ForgetDeviceAsync(long device, CancellationToken cancellationToken = default)
+    public async Task<string?> ForgetDeviceAsync(
+        long device,
+        CancellationToken cancellationToken = default
+    )
     {
         var response = await _transport
             .At("api/v1/federated/devices")

@@ -48,4 +48,11 @@ public sealed record FederatedEvaluationSpec
     /// <summary>With <see cref="OnDevices"/>, the highest value of a numeric target.</summary>
     [Id(8)]
     public double? TargetMax { get; init; }
+
+    /// <summary>
+    /// With <see cref="OnDevices"/>, the fraction of devices that never train and alone evaluate, from 0 to 0.5. Null in a job of an earlier
+    /// release, which compares only with <see cref="CompareWith"/>.
+    /// </summary>
+    [Id(9)]
+    public double? HeldOut { get; init; }
 }

@@ -47,7 +47,7 @@ public sealed record FederatedModel
     [Id(7)]
     public bool? Graph { get; init; }
 
-    /// <summary>The features that the job starts from instead of a version or a configuration, as JSON; otherwise null.</summary>
+    /// <summary>The features that the job starts from, or that it adds to <see cref="Start"/>, as JSON; otherwise null.</summary>
     [Id(8)]
     public string? Features { get; init; }
 }

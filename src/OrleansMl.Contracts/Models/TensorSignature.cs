@@ -134,4 +134,9 @@ public sealed record TensorSignature
     [Id(47)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PlausibleRange? Plausible { get; init; }
+
+    /// <summary>Whether a federated job added the input, and trained the version also for the callers that omit it.</summary>
+    [Id(48)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAdded { get; init; }
 }

@@ -1,6 +1,8 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Federated.Selection;
 
 namespace OrleansMl.Core.Federated;
 
@@ -73,6 +75,16 @@ public sealed record RoundPlan
     /// <summary>Earlier rounds' weights that are still stored. Devices that hold one need only a delta.</summary>
     [Id(16)]
     public IReadOnlyList<ArtifactId> Earlier { get; init; } = [];
+
+    /// <summary>The devices that may take part, if the job holds some out; otherwise null.</summary>
+    [Id(30)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DeviceGroup? Group { get; init; }
+
+    /// <summary>Whether the round evaluates the model without its new inputs, which <see cref="Base"/> then ignores, against its start.</summary>
+    [Id(31)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsWithoutNew { get; init; }
 
     /// <summary>Returns the response to a check-in that got a place in this round.</summary>
     public CheckInResponse ToTask(string task, long device, DateTimeOffset now) =>

@@ -134,7 +134,9 @@ public static class SignatureChanges
         served == next || TensorWidening.Widens(served, next);
 
     private static string? OfAdded(TensorSignature next, TensorSignature? served) =>
-        served is null && !next.Optional ? $"requires the new input '{next.Name}'" : null;
+        served is null && next is { Optional: false, IsAdded: false }
+            ? $"requires the new input '{next.Name}'"
+            : null;
 
     private static string? OfOutput(TensorSignature served, TensorSignature? next) =>
         next is null ? $"has no output '{served.Name}'"

@@ -12,22 +12,34 @@ namespace OrleansMl.Engines.Torch.Packaging;
 /// <summary>Writes the model that a job's devices start from, if it is not a version's own.</summary>
 internal static class InitialModel
 {
-    /// <summary>Returns the files of the declared model, of the version made additive, or of the version itself.</summary>
+    /// <summary>Returns the files of the declared model, of the version made additive or grown, or of the version itself.</summary>
     public static StartInput Of(PackageJob job)
     {
-        if (job.Declared is { } declared)
-        {
-            var plan = PlanFile.Read(declared.Plan);
-            return Write(job, plan, Initialize(plan, job.Seed, declared.Biases));
-        }
-        if (job is not { Newton: not null, Start: WarmStartInput start })
-            return job.Start!;
+        var declared = job.Declared is null ? null : PlanFile.Read(job.Declared.Plan);
+        if (job.Start is null)
+            return Write(job, declared!, Initialize(declared!, job.Seed, job.Declared!.Biases));
+        if (job.Start is not WarmStartInput start || job is { Newton: null, Declared: null })
+            return job.Start;
 
-        var linear = StartWeights.Read(start)!.Plan;
+        var plan = StartWeights.Read(start)!.Plan;
         var file = SafetensorsFile.Read(start.WeightsPath);
-        var (weights, biases) = AdditiveModels.Convert(linear, name =>
-            file.Get(name).AsSingles().ToArray()
-        );
+        Func<string, float[]> read = name => file.Get(name).AsSingles().ToArray();
+        if (job.Newton is not null)
+            (plan, read) = MakeAdditive(job, plan, read);
+        if (declared is null)
+            return Write(job, plan, [.. ParameterNames.Of(plan).Select(each => read(each.Name))]);
+
+        var grown = ModelGrowth.Plan(plan, declared.Inputs);
+        return Write(job, grown, ModelGrowth.Widen(plan, grown, read));
+    }
+
+    private static (ModelPlan Plan, Func<string, float[]> Read) MakeAdditive(
+        PackageJob job,
+        ModelPlan linear,
+        Func<string, float[]> read
+    )
+    {
+        var (weights, biases) = AdditiveModels.Convert(linear, read);
 
         // Random weights would remain wherever no device has an example.
         if (job.IsUntrained)
@@ -35,7 +47,10 @@ internal static class InitialModel
             Array.Clear(weights);
             Array.Clear(biases);
         }
-        return Write(job, AdditiveModels.Plan(linear), [weights, biases]);
+
+        var plan = AdditiveModels.Plan(linear);
+        var layer = ModelGrowth.FirstLayerOf(plan)!.Value;
+        return (plan, name => name == layer.Weights ? weights : biases);
     }
 
     /// <summary>Draws the hidden layers as PyTorch does. The output layer starts at the base rate.</summary>

@@ -112,7 +112,9 @@ internal sealed class PackageBuilder
                 JsonSerializer.SerializeToUtf8Bytes(
                     package with
                     {
-                        HasNewOutputs = tuning.Outputs.Count > 0,
+                        HasNewOutputs =
+                            tuning.Outputs.Count > 0
+                            || job is { Start: not null, Declared: not null },
                     },
                     ContractsJson.Options
                 )

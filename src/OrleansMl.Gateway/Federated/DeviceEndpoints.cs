@@ -118,7 +118,8 @@ internal static class DeviceEndpoints
             .MapPost("/forget", async (DeviceAccess access, HttpContext context) =>
                 JsonResults.Of(
                     new DeviceForgotten { Warning = await access.ForgetCallerAsync(context) }
-                ))
+                )
+            )
             .WithMetadata(AllowAnonymousDevice.Metadata)
             .WithSummary("Erase the calling device's labels, history and updates, and keep it out")
             .WithName("forgetDevice")

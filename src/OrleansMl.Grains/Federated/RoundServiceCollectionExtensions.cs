@@ -47,6 +47,8 @@ internal static class RoundServiceCollectionExtensions
         services.TryAddSingleton<RoundMeasurement>();
         services.TryAddSingleton<ReferenceScores>();
         services.TryAddSingleton<ComparedWeights>();
+        services.TryAddSingleton<OmittedWeights>();
+        services.TryAddSingleton<StartPriors>();
         services.TryAddTransient<DeviceComparisons>();
         services.TryAddSingleton<ScoringPreparation>();
         services.TryAddSingleton<RoundFinalizer>();

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Work;
@@ -57,7 +58,12 @@ internal sealed class PackageWork(SupervisorServices services, PackageStarts sta
 
         // A configured network keeps the signature that its release gave it.
         if (job.Start is WarmStartInput)
-            package = package with { Signature = version!.Signature };
+            package = package with
+            {
+                Signature = job.Declared is null
+                    ? version!.Signature
+                    : ModelGrowth.Extend(version!.Signature, package.Signature),
+            };
 
         // A signature may be too large for a task's result.
         using var json = new MemoryStream(

@@ -18,5 +18,9 @@ public sealed record DeviceVersionFiles(
     [Id(70)]
     public IReadOnlyList<string>? TrainedBy { get; init; }
 
+    /// <summary>The examples that the strategy <c>newton</c> has put into the weights, or null if that is unknown.</summary>
+    [Id(71)]
+    public double? Examples { get; init; }
+
     public IEnumerable<DeviceFile> All() => Graphs.Append(Weights).Distinct();
 }

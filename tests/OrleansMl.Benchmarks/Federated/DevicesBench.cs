@@ -169,6 +169,7 @@ internal static class DevicesBench
                 number,
                 [],
                 served: default,
+                group: null,
                 cancellationToken
             )
         ).Members!;

@@ -21,7 +21,16 @@ public sealed class FlCommandTests
             .OnJson("PUT", $"{Root}/phones", Job(FederatedJobPhase.Running, 2))
             .OnJson("POST", "/api/v1/federated/devices/7/forget", new { Warning = "Too late." });
 
-        var update = await CliRun.Of(gateway, "name: phones", false, Token, "federated-job", "update", "phones", "-");
+        var update = await CliRun.Of(
+            gateway,
+            "name: phones",
+            false,
+            Token,
+            "federated-job",
+            "update",
+            "phones",
+            "-"
+        );
         var forget = await CliRun.Of(gateway, "", false, Token, "federated-job", "forget", "7");
 
         Assert.Equal((0, "name: phones"), (update.Code, gateway.Requests.First().Text));

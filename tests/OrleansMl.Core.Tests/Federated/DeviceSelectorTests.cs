@@ -432,7 +432,16 @@ public sealed class DeviceSelectorTests
     public async Task A_device_that_has_had_its_turn_gets_a_place_only_after_the_head_start_of_the_others()
     {
         var share = Offer("a", share: 20);
-        Open(share with { Offer = share.Offer with { Reserves = DeviceNumbers.Pack([1, 2]), ReservesAt = Start.AddSeconds(5) } });
+        Open(
+            share with
+            {
+                Offer = share.Offer with
+                {
+                    Reserves = DeviceNumbers.Pack([1, 2]),
+                    ReservesAt = Start.AddSeconds(5),
+                },
+            }
+        );
         var waiting = WaitAsync(1, TimeSpan.FromSeconds(15));
 
         Assert.False(waiting.IsCompleted);
@@ -452,7 +461,9 @@ public sealed class DeviceSelectorTests
         Open(share with { Offer = share.Offer with { PauseSeconds = pause, Population = 2 } });
         Open();
 
-        Assert.Distinct(Enumerable.Range(1, 20).Select(i => _selector.CheckIn(Ask(i)).RetryAfterSeconds));
+        Assert.Distinct(
+            Enumerable.Range(1, 20).Select(i => _selector.CheckIn(Ask(i)).RetryAfterSeconds)
+        );
     }
 
     private Task<SelectionResult> WaitAsync(long device, TimeSpan longest) =>

@@ -48,7 +48,7 @@ public sealed class CohortDrawsTests
         var sizes = new List<int>();
         for (var seed = 1; seed <= 100; seed++)
         {
-            var cohort = await draws.DrawAsync(job, Key, seed, resting, default, Token);
+            var cohort = await draws.DrawAsync(job, Key, seed, resting, default, null, Token);
             Assert.Equal(100, cohort.Population);
             Assert.All(cohort.Members!, device => Assert.True(device > 100));
             sizes.Add(cohort.Members!.Count);
@@ -87,7 +87,11 @@ public sealed class CohortDrawsTests
 
             var sampled = new int[3];
             for (var seed = 1; seed <= 400; seed++)
-                foreach (var member in (await draws.DrawAsync(job, Key, seed, [], default, Token)).Members!)
+                foreach (
+                    var member in (
+                        await draws.DrawAsync(job, Key, seed, [], default, null, Token)
+                    ).Members!
+                )
                     sampled[member - 1]++;
 
             // The expected count is 80, with a standard deviation of 8.
@@ -99,7 +103,10 @@ public sealed class CohortDrawsTests
             {
                 Privacy = new PrivacySpec { Type = PrivacyKind.Central, Epsilon = 8 },
             };
-            Assert.Equal(4, (await draws.DrawAsync(job, Key, 1, [], default, Token)).Population);
+            Assert.Equal(
+                4,
+                (await draws.DrawAsync(job, Key, 1, [], default, null, Token)).Population
+            );
         }
         finally
         {

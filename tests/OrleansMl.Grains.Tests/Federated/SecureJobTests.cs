@@ -110,7 +110,9 @@ public sealed class SecureJobTests
 
         if (forgotten > 1)
         {
-            var error = await Assert.ThrowsAsync<ConflictException>(() => fleet.PrepareAsync(SecureStep.Unmask));
+            var error = await Assert.ThrowsAsync<ConflictException>(() =>
+                fleet.PrepareAsync(SecureStep.Unmask)
+            );
             Assert.Contains("No updates were revealed", error.Message);
             return;
         }
@@ -134,12 +136,17 @@ public sealed class SecureJobTests
             await fleet.SendAsync(step);
         await fleet.PrepareAsync(SecureStep.Unmask);
 
-        Assert.Contains("cannot be withdrawn", await world.Devices.ForgetAsync(Devices, GrainCluster.Cancel));
+        Assert.Contains(
+            "cannot be withdrawn",
+            await world.Devices.ForgetAsync(Devices, GrainCluster.Cancel)
+        );
 
         await Task.WhenAll(fleet.Devices.Select(device => device.SendAsync(SecureStep.Unmask)));
         var done = await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
         Assert.Equal(Devices, done.Accepted);
-        await world.UntilAsync(() => Task.FromResult(world.Ledger.Of("phones", 1).Count == Devices - 1));
+        await world.UntilAsync(() =>
+            Task.FromResult(world.Ledger.Of("phones", 1).Count == Devices - 1)
+        );
     }
 
     [Fact]
@@ -367,7 +374,11 @@ public sealed class SecureJobTests
 
     private static async Task EnrolAsync(JobWorld world) =>
         await world.Devices.RegisterManyAsync(
-            [.. Enumerable.Range(1, Devices).Select(i => (ReadOnlyMemory<byte>)BitConverter.GetBytes(i))],
+            [
+                .. Enumerable
+                    .Range(1, Devices)
+                    .Select(i => (ReadOnlyMemory<byte>)BitConverter.GetBytes(i)),
+            ],
             new Dictionary<string, string>(),
             GrainCluster.Cancel
         );

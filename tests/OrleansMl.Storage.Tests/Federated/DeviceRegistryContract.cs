@@ -42,7 +42,12 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
         {
             _database = await TestDatabase.CreateAsync(kind, postgres);
             var options = new FederatedStorageOptions();
-            _tables = new SqlDeviceRegistry(_database.Get<Database>(), _time, options, _database.Get<IClusterUpgrade>());
+            _tables = new SqlDeviceRegistry(
+                _database.Get<Database>(),
+                _time,
+                options,
+                _database.Get<IClusterUpgrade>()
+            );
             (Registry, Ledger) = (
                 _tables,
                 new SqlUpdateLedger(_database.Get<Database>(), _time, options)
@@ -331,7 +336,10 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
         Assert.Equal(0.5, (await Registry.FindAsync(3, Token))!.PrivacyRho);
 
         async Task<List<long>> SendersAsync(string job) =>
-            await Ledger.ReadAsync(job, 1, leaf: 1, withData: false, Token).Select(update => update.Device).ToListAsync(Token);
+            await Ledger
+                .ReadAsync(job, 1, leaf: 1, withData: false, Token)
+                .Select(update => update.Device)
+                .ToListAsync(Token);
     }
 
     [Fact]

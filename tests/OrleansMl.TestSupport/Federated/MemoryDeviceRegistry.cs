@@ -99,7 +99,11 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     public Task<long> CountAsync(IReadOnlyList<int>? labelSets, CancellationToken cancellationToken)
     {
         lock (_gate)
-            return Task.FromResult(_devices.Values.LongCount(device => IsEligible(new() { LabelSets = labelSets }, device)));
+            return Task.FromResult(
+                _devices.Values.LongCount(device =>
+                    IsEligible(new() { LabelSets = labelSets }, device)
+                )
+            );
     }
 
     public Task<long> CountEligibleAsync(CohortDraw draw, CancellationToken cancellationToken)
@@ -251,7 +255,9 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     public Task<string?> ForgetAsync(long number, CancellationToken cancellationToken)
     {
         Erase(number);
-        return Task.FromResult(Withdraw?.Invoke(number) is true ? ForgetWarnings.UpdateInUse : null);
+        return Task.FromResult(
+            Withdraw?.Invoke(number) is true ? ForgetWarnings.UpdateInUse : null
+        );
     }
 
     internal bool IsForgotten(long number)

@@ -256,7 +256,8 @@ public sealed class MemoryUpdateLedger(FaultPlan faults) : IUpdateLedger
         {
             Remove(update =>
                 update.Device == device
-                && _leaves[(update.Job, update.Round, update.Leaf)] is not { Fenced: true, Emptied: false }
+                && _leaves[(update.Job, update.Round, update.Leaf)]
+                    is not { Fenced: true, Emptied: false }
             );
             return _updates.Keys.Any(key => key.Device == device);
         }

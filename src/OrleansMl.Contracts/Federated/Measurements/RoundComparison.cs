@@ -23,4 +23,8 @@ public sealed record RoundComparison
     /// <summary>The reason why devices could not score the version of <c>evaluation.compare_with</c>, which prevents a promotion; or null.</summary>
     [Id(3)]
     public string? Obstacle { get; init; }
+
+    /// <summary>The reason why the scores do not justify replacing <see cref="Version"/>, or null.</summary>
+    [Id(4)]
+    public string? Objection { get; init; }
 }

@@ -49,7 +49,7 @@ internal sealed record EvaluationContent
 
     [Key(
         "With 'source: devices', a version with the same architecture and preprocessing that is scored on the same examples. An alias is resolved before each evaluation.",
-        Unset = "none"
+        Unset = "the promotion's alias or the champion, if the job continues that model or a rule names the champion"
     )]
     [Text(
         "a model version: name, name@version or name@alias",
@@ -57,6 +57,12 @@ internal sealed record EvaluationContent
         DocumentTexts.ModelPattern
     )]
     public ModelStepReference? CompareWith { get; init; }
+
+    [Key(
+        "With 'source: devices', the fraction of devices that never train this model and alone evaluate it, if the fleet is large enough. Use 0 if the model is only for the devices that train it, as in a consortium."
+    )]
+    [Range(0, 0.5)]
+    public double HeldOut { get; init; } = 0.2;
 
     [Key("With 'source: devices', the lowest value of a numeric target.", Unset = "none")]
     [Range(-1e15, 1e15)]

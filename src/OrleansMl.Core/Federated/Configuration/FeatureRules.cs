@@ -32,7 +32,7 @@ internal static class FeatureRules
         {
             yield return new(
                 "model.output_features",
-                $"a job that starts from its features needs exactly one output, got {features.Outputs.Count}."
+                $"a job that lists its features needs exactly one output, got {features.Outputs.Count}."
             );
             yield break;
         }
@@ -90,7 +90,7 @@ internal static class FeatureRules
     public static IEnumerable<FederatedProblem> FindMisplaced(ModelContent model)
     {
         const string OnlyFeatures =
-            "only applies to a job that starts from its features; remove it, or remove 'start' and 'config'.";
+            "only applies to a job that lists the features of a table and has no 'config'; remove it.";
         if (model.Hidden.Count > 0)
             yield return new("model.hidden", OnlyFeatures);
         foreach (var (index, input) in model.Inputs.Index())

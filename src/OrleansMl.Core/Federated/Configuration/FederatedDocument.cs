@@ -259,6 +259,8 @@ public sealed record FederatedDocument : IUsesResources
                     OnDevices = evaluation.Source == EvaluationContent.Devices,
                     MaxExamples = evaluation.MaxExamples
                         ?? MeasurementPlans.DefaultMaxExamples(content.Privacy),
+                    HeldOut =
+                        evaluation.Source == EvaluationContent.Devices ? evaluation.HeldOut : null,
                     TargetMin = evaluation.TargetMin,
                     TargetMax = evaluation.TargetMax,
                 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Privacy;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Privacy;
 
 namespace OrleansMl.Core.Federated.Configuration;
@@ -229,13 +230,15 @@ public static class FederatedPlanner
         return Math.Max(1, (int)(sensitivity * sensitivity / TrainingPerStatistics));
     }
 
-    /// <summary>Counts the evaluation rounds of a job that has done some training rounds and will end after another.</summary>
+    /// <summary>Counts the evaluation rounds of a job that has done some training rounds and will end after another. A new input doubles them.</summary>
     private static int CountEvaluations(FederatedSpec spec, int done, int last) =>
         spec.Evaluation is { OnDevices: true }
-            ? 1
+            ? (
+                1
                 + Enumerable
                     .Range(done + 1, Math.Max(0, last - done - 1))
                     .Count(rounds => IsEvaluationDue(spec, rounds))
+            ) * (TableFeatures.Grows(spec.Model) ? 2 : 1)
             : 0;
 
     private static PrivacySpent Total(PrivacySpec privacy, IReadOnlyList<PrivacyCharge> charges) =>

@@ -12,6 +12,7 @@ internal static class MeasurementRules
     [
         "evaluation.max_examples",
         "evaluation.compare_with",
+        "evaluation.held_out",
         "evaluation.target_min",
         "evaluation.target_max",
     ];

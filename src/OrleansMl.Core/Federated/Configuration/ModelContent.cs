@@ -3,6 +3,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Serving.Pipelines;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Core.Federated.Configuration;
@@ -68,9 +69,16 @@ internal sealed record ModelContent : ModelTuning
     [Range(1, 4_096)]
     public IReadOnlyList<int> Hidden { get; init; } = [];
 
-    /// <summary>Returns the features that the job starts from, or null if it has another start.</summary>
+    /// <summary>Returns the features that the job starts from, or that it adds to its start version. Returns null if it has none.</summary>
     public TableFeatures? ToFeatures() =>
-        this is { Start: null, Config: null, Inputs.Count: > 0 }
+        this is { Config: null, Inputs.Count: > 0 }
+        // An imported model's inputs have the other types.
+        && (
+            Start is null
+            || Inputs.Any(input =>
+                input.Type is FeatureType.Number or FeatureType.Category or FeatureType.Binary
+            )
+        )
             ? new(Inputs, Outputs, Hidden)
             : null;
 }

@@ -16,7 +16,7 @@ internal sealed record PromotionContent
     public required IReadOnlyList<string> When { get; init; }
 
     [Key(
-        "The comparison that the version must pass besides the rules. With 'no_regression', it must not be clearly worse than the version that it replaces. With 'any', the rules decide alone."
+        "The comparison that the version must pass besides the rules. With 'no_regression', it must not be clearly worse than the version that it replaces; if the job continues a federated version and devices score both, it must be evidently better. With 'any', the rules decide alone."
     )]
     [Words("no_regression", "any")]
     public string If { get; init; } = "no_regression";

@@ -31,6 +31,17 @@ internal static class TableStarts
                 )
             );
 
+        if (
+            features is not null
+            && model is { Start: not null } and ({ Personal.Count: > 0 } or { Clusters: > 1 })
+        )
+            problems.Add(
+                new(
+                    "model.input_features",
+                    "a version can get new features only if all devices share one model; remove 'personal' and 'clusters'."
+                )
+            );
+
         if (features is not null && problems.Count == 0)
         {
             var output = features.Outputs[0];
@@ -54,7 +65,9 @@ internal static class TableStarts
         }
 
         var isDefault =
-            spec.Model.Features is not null && model.Hidden.Count == 0 && !namesStrategy;
+            spec.Model.Features is not null
+            && model is { Start: null, Hidden.Count: 0 }
+            && !namesStrategy;
         if (isDefault || spec.Strategy.Type == Newton.Type)
         {
             spec = NewtonRules.Apply(spec);

@@ -1,5 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Tables;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Pipelines;
 
 namespace OrleansMl.Core.Federated.Measurements;
@@ -18,13 +20,29 @@ public static class ComparedAlias
         if (
             spec.Evaluation is not { OnDevices: true } evaluation
             || !FederatedDocument.TryParse(spec.Config, out var document, out _)
-            || document.CompareWith is not { } reference
         )
             return null;
+        if (document.CompareWith is not { } reference)
+        {
+            var alias = TestsChampion(spec) ? null : spec.Promotion?.Alias;
+            return ComparesByDefault(spec, document)
+                ? new(spec.Model.RegisterAs, alias ?? PromotionPolicy.ChampionAlias)
+                : null;
+        }
 
         var model = evaluation.CompareWith?.Name ?? spec.Model.RegisterAs;
         return reference.Model == model && !IsFixed(reference) ? reference : null;
     }
+
+    /// <summary>Checks whether a job may promote a version although devices cannot score the one that it replaces.</summary>
+    public static bool IsOptional(FederatedSpec spec) =>
+        FederatedDocument.Parse(spec.Config).CompareWith is null
+        && !TableFeatures.Grows(spec.Model)
+        && !TestsChampion(spec);
+
+    /// <summary>Checks whether a promotion rule names a score of the champion.</summary>
+    public static bool TestsChampion(FederatedSpec spec) =>
+        PromotionPolicy.Parse(spec.Promotion?.When ?? []).Any(rule => rule.TestsChampion);
 
     /// <summary>Checks whether a job compares with the alias that it promotes its versions to.</summary>
     public static bool IsPromotedBy(FederatedDocument document)
@@ -34,6 +52,15 @@ public static class ComparedAlias
             && document.CompareWith
                 == new ModelStepReference(spec.Model.RegisterAs, promotion.Alias);
     }
+
+    // Devices have no personal weights for another version.
+    private static bool ComparesByDefault(FederatedSpec spec, FederatedDocument document) =>
+        spec is { Evaluation.HeldOut: not null, Stop.Rounds: > 0, Model.Personal.Count: 0 }
+        && (
+            document.Start?.Model == spec.Model.RegisterAs
+            || TableFeatures.Grows(spec.Model)
+            || TestsChampion(spec)
+        );
 
     // Following 'latest' would compare with the job's own rejected versions.
     private static bool IsFixed(ModelStepReference reference) =>

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Training.Metrics;
 using static OrleansMl.Updates.Measurements.MeasurementLayout;
 
@@ -16,6 +17,9 @@ public sealed record MeasuredEvaluation(
     /// <summary>The suffix of the amount by which the job's model is better than the compared one. A lower error is a positive gain.</summary>
     private const string Gain = "_gain";
 
+    /// <summary>The suffix of a metric of the job's model on the same examples without its new inputs.</summary>
+    private const string WithoutNew = "_without_new";
+
     /// <summary>A larger possible error of the ROC AUC is worth a note.</summary>
     private const double MaxBinningError = 0.005;
 
@@ -24,28 +28,99 @@ public sealed record MeasuredEvaluation(
 
     private const double MinR2 = -1e6;
 
+    /// <summary>Why the model must not replace the compared one, or null.</summary>
+    public string? Objection { get; init; }
+
     /// <summary>Lists the metrics that an evaluation reports.</summary>
-    public static IReadOnlyList<string> NamesOf(DeviceScoring scoring, bool hasGains)
+    public static IReadOnlyList<string> NamesOf(
+        DeviceScoring scoring,
+        bool hasGains,
+        bool grows = false
+    )
     {
         var names = MeasuredModel.NamesOf(scoring);
-        return hasGains ? [.. names, .. names.Select(name => name + Gain)] : names;
+        names = hasGains ? [.. names, .. names.Select(name => name + Gain)] : names;
+        return grows ? [.. names, .. names.Select(name => name + WithoutNew)] : names;
     }
 
-    public static MeasuredEvaluation Compute(MeasuredSums sums)
+    public static MeasuredEvaluation Compute(MeasuredSums sums, EvaluationBasis? basis = null)
     {
+        basis ??= new(EvaluatedDevices.Population);
         var scoring = sums.Plan.Scoring!;
         var model = new MeasuredModel(scoring, 0);
         var own = Evaluate(sums, model);
         IReadOnlyList<string> notes =
         [
             .. sums.FindNotes(MeasurementPlans.Evaluation),
-            .. FindNotes(sums, model, own),
+            .. FindNotes(sums, model, own, basis.Devices),
         ];
         if (scoring.Compared is null)
             return new(own, null, notes);
 
         var compared = Evaluate(sums, model with { Model = 1 });
-        return new(AddGains(own, compared, sums, model), compared, notes);
+        var gain = LossGain.Find(own, compared, basis.CountPeople(sums));
+        own = AddGains(own, compared, sums, model);
+        if (gain is not null)
+            own = ForOtherPeople(own, gain, basis);
+
+        if (basis.IsWithoutNew)
+            return new(Rename(own), compared, notes) { Objection = gain?.FindHarm() };
+        return new(own, compared, notes)
+        {
+            Objection = basis.IsContinued ? gain?.FindDoubt(basis.Devices) : null,
+        };
+    }
+
+    /// <summary>Returns an evaluation with the metrics of the one without the new inputs.</summary>
+    public static Evaluation Merge(Evaluation own, Evaluation withoutNew) =>
+        own with
+        {
+            Metrics = own.Metrics.Concat(withoutNew.Metrics).ToDictionary(),
+            ConfidenceIntervals = own
+                .ConfidenceIntervals.Concat(withoutNew.ConfidenceIntervals)
+                .ToDictionary(),
+        };
+
+    /// <summary>Gives an evaluation without the new inputs the names under which it is reported.</summary>
+    public static Evaluation Rename(Evaluation own) =>
+        own with
+        {
+            Metrics = own.Metrics.ToDictionary(each => each.Key + WithoutNew, each => each.Value),
+            ConfidenceIntervals = own.ConfidenceIntervals.ToDictionary(
+                each => each.Key + WithoutNew,
+                each => each.Value
+            ),
+        };
+
+    /// <summary>Replaces the loss's gain and its interval with those that are expected for other people.</summary>
+    private static Evaluation ForOtherPeople(Evaluation own, LossGain gain, EvaluationBasis basis)
+    {
+        var isDiscounted = basis is { IsContinued: true, Devices: EvaluatedDevices.Seen };
+        if (!isDiscounted && basis.Distance is null)
+            return own;
+
+        var metrics = new Dictionary<string, double>(own.Metrics);
+        var intervals = new Dictionary<string, ConfidenceInterval>(own.ConfidenceIntervals);
+        var expected = isDiscounted ? gain.Discount() : gain.Measured;
+        var margin = (MeasuredSums.Z * basis.Distance / Math.Sqrt(gain.People))
+            ?? (intervals[gain.Metric + Gain].High - gain.Measured);
+        Set(gain.Metric, 1);
+        if (own.Baseline.TryGetValue(MetricNames.RootMeanSquaredError, out var deviation))
+            Set(
+                MetricNames.R2,
+                (own.Metrics[gain.Metric] + gain.Reference) / (deviation * deviation)
+            );
+        return own with { Metrics = metrics, ConfidenceIntervals = intervals };
+
+        void Set(string name, double unit)
+        {
+            metrics[name + Gain] = unit * expected;
+            intervals[name + Gain] = new()
+            {
+                Low = unit * (expected - margin),
+                High = unit * (expected + margin),
+            };
+        }
     }
 
     private static Evaluation Evaluate(MeasuredSums sums, MeasuredModel model)
@@ -145,9 +220,14 @@ public sealed record MeasuredEvaluation(
     private static IEnumerable<string> FindNotes(
         MeasuredSums sums,
         MeasuredModel model,
-        Evaluation scores
+        Evaluation scores,
+        EvaluatedDevices devices
     )
     {
+        if (devices is EvaluatedDevices.Unseen)
+            yield return $"The scores come from {sums.Devices:N0} devices that did not train in this job.";
+        if (devices is EvaluatedDevices.Seen)
+            yield return $"The scores come from devices that also train, so they flatter the model for other people. Holding devices out needs at least {HoldOut.MinDevices} with held-out examples, and a full cohort of others, from the first round on.";
         if (
             MeasuredModel.NamesOf(model.Scoring).Except(scores.Metrics.Keys).ToList()
             is [_, ..] undefined

@@ -28,6 +28,15 @@ public sealed record MeasuredSums(
     /// <summary>Whether the privacy noise is too large for the sums to be meaningful.</summary>
     internal bool IsSwamped => Examples < MinSignalToNoise * Noise;
 
+    /// <summary>The mean over the examples of their device's examples. Its sum is coarse, so it is at least the plain mean.</summary>
+    internal double ExamplesPerDevice =>
+        Math.Max(
+            Examples / Devices,
+            Values[MeasurementLayout.ExamplesSquared]
+                / MeasurementLayout.ProductScale(Plan.MaxExamples)
+                / Examples
+        );
+
     internal static ConfidenceInterval Interval(
         double value,
         double margin,

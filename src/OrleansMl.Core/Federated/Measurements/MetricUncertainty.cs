@@ -26,6 +26,11 @@ internal sealed class MetricUncertainty(MeasuredSums sums, MeasuredModel model)
         get
         {
             var values = sums.Values;
+
+            // Small errors are rounded away when they are squared. Nothing then shows that a device's examples differ.
+            if (sums.Noise == 0 && values[model.At + ScoreSquared] < sums.Devices * sums.Resolution)
+                return sums.Examples > 0 ? sums.ExamplesPerDevice : 1;
+
             var mean = sums.Values[model.At + Score] / Count;
             var byDevice =
                 (

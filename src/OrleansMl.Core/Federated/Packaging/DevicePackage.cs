@@ -33,7 +33,7 @@ public sealed record DevicePackage
     [Id(5)]
     public required ModelSignature Signature { get; init; }
 
-    /// <summary>Whether the job declared the outputs, so that the start version's training configuration does not describe them.</summary>
+    /// <summary>Whether the job declared outputs or new inputs, so that the start version's training configuration does not describe them.</summary>
     [Id(6)]
     public bool HasNewOutputs { get; init; }
 

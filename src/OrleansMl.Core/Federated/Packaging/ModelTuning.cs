@@ -21,7 +21,7 @@ public record ModelTuning
 
     /// <summary>The inputs of an imported model whose signature says too little.</summary>
     [Key(
-        "Without 'start' and 'config', the features that the job starts from. For an imported model, the columns and shapes of the inputs that need them.",
+        "Without 'start' and 'config', the features that the job starts from. With a linear or dense 'start', the features and values that it gets in addition to its own. For an imported model, the columns and shapes of the inputs that need them.",
         Name = "input_features",
         Unset = "each input reads the column of its own name"
     )]

@@ -119,7 +119,7 @@ public static class PackagePlanner
         )
             reading.ReportKey(
                 "input_features",
-                $"{start.Version} keeps the inputs that it was trained with; remove this setting."
+                $"{start.Version} keeps the inputs that it was trained with; remove this setting. To add a text to a table's model, also list one of its numbers or categories."
             );
 
         if (

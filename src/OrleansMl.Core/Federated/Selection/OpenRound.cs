@@ -93,6 +93,7 @@ internal sealed class OpenRound
     /// <summary>Checks whether the device belongs to the round's cohort or its reserves, whatever its capabilities.</summary>
     public bool IsEligible(in DeviceRequest request) =>
         HasLabels(request)
+        && Plan.Group?.Contains(request.Device.Number) is not false
         && (_members is null || IsMember(request.Device.Number) || IsReserve(request))
         && Array.BinarySearch(_resting, request.Device.Number) < 0;
 

@@ -87,7 +87,11 @@ public static class Pacing
         // Any device may be needed, so none sleeps through a round that opens earlier than expected.
         var seconds = Math.Min(untilNext, paused + (ArrivalFraction * deadline));
         var spread = Jitter * Math.Min(seconds, ArrivalFraction * deadline);
-        return Math.Clamp(seconds + (draw * spread), MinSeconds, MaxSeconds * (1 - (draw * Jitter)));
+        return Math.Clamp(
+            seconds + (draw * spread),
+            MinSeconds,
+            MaxSeconds * (1 - (draw * Jitter))
+        );
     }
 
     /// <summary>Raises a wait to a minimum, which has jitter too.</summary>

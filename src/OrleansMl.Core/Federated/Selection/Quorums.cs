@@ -14,7 +14,12 @@ public static class Quorums
 
     /// <summary>Whether a job's rounds may shrink with its fleet. Privacy noise and robust rules rely on the number of updates.</summary>
     public static bool MayShrink(FederatedSpec spec) =>
-        spec is { HasDefaultQuorum: true, Privacy: null, Cohort.Selection: not CohortSelection.Poisson }
+        spec
+            is {
+                HasDefaultQuorum: true,
+                Privacy: null,
+                Cohort.Selection: not CohortSelection.Poisson
+            }
         && RobustRules.Create(spec.Aggregation) is null;
 
     /// <summary>Returns the cohort for a fleet of which only <paramref name="left"/> devices are not silent.</summary>

@@ -9,6 +9,9 @@ namespace OrleansMl.Core.Federated.Selection;
 /// <param name="Message">The explanation for the device.</param>
 public sealed record UnmetRequirement(RoundPlan Round, string Name, string Message)
 {
+    /// <summary>The name under which the devices that cannot evaluate are counted.</summary>
+    public const string HeldOutExamples = "held-out examples";
+
     /// <summary>Returns the first requirement that the device does not meet, or null.</summary>
     internal static UnmetRequirement? Find(OpenRound round, in DeviceRequest request)
     {
@@ -36,7 +39,7 @@ public sealed record UnmetRequirement(RoundPlan Round, string Name, string Messa
         if (lacking.HasFlag(DeviceCapabilities.Evaluation))
             return new(
                 plan,
-                "held-out examples",
+                HeldOutExamples,
                 $"Job '{plan.Job}' is evaluating its model. This device has no held-out examples, or an SDK that cannot evaluate."
             );
 

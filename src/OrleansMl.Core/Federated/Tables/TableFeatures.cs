@@ -6,7 +6,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Federated.Tables;
 
-/// <summary>The features that a job starts from, instead of a version.</summary>
+/// <summary>The features that a job starts from, or that it adds to its start version.</summary>
 /// <param name="Hidden">The widths of the hidden layers; empty for an additive model.</param>
 public sealed record TableFeatures(
     IReadOnlyList<DeclaredInput> Inputs,
@@ -27,6 +27,10 @@ public sealed record TableFeatures(
         model.Features is { } json
             ? JsonSerializer.Deserialize<TableFeatures>(json, ContractsJson.Options)
             : null;
+
+    /// <summary>Checks whether a job continues a version with its own list of features, of which some may be new.</summary>
+    public static bool Grows(FederatedModel model) =>
+        model is { Start: not null, Features: not null };
 
     public string ToJson() => JsonSerializer.Serialize(this, ContractsJson.Options);
 

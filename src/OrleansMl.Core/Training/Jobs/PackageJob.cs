@@ -5,10 +5,10 @@ namespace OrleansMl.Core.Training.Jobs;
 /// <summary>Derives the files that a federated job's devices train with. They go into the scratch directory, each named by its hash.</summary>
 public sealed record PackageJob : WorkerJob, IProduces<PackageOutcome>
 {
-    /// <summary>The version that the federated job starts from, or null with <see cref="Declared"/>.</summary>
+    /// <summary>The version that the federated job starts from, or null with <see cref="Declared"/> alone.</summary>
     public StartInput? Start { get; init; }
 
-    /// <summary>The first model of a federated job that starts from its features; otherwise null.</summary>
+    /// <summary>The first model of a federated job that lists its features; otherwise null.</summary>
     public DeclaredStart? Declared { get; init; }
 
     /// <summary>What the training graph computes for the strategy <c>newton</c>; null for gradients.</summary>

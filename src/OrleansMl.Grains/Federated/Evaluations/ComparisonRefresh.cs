@@ -33,10 +33,14 @@ internal sealed class ComparisonRefresh(
         // A running cleanup could release these weights as those of an earlier round.
         await cleanup.CompleteAsync();
         var owner = RoundCleanup.Owner(state.Spec!.Name);
-        if (found.Weights is { } weights)
-            await references.AddAsync(owner, [weights.Sha256], cancellationToken);
+        var next = start with
+        {
+            Scoring = scoring with { Compared = found.Weights },
+            WithoutNew = found.WithoutNew,
+        };
+        if (next.ComparedFiles() is [_, ..] weights)
+            await references.AddAsync(owner, weights, cancellationToken);
 
-        var next = start with { Scoring = scoring with { Compared = found.Weights } };
         var unneeded = start
             .PackageFiles()
             .Except([.. next.PackageFiles(), .. state.Bases])

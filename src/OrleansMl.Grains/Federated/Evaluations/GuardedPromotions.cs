@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training.Online;
+using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Models;
 
 namespace OrleansMl.Grains.Federated.Evaluations;
@@ -33,7 +34,28 @@ internal static class GuardedPromotions
             Guard = new RegistrationGuard { Expected = comparison.Served, KeepsVersion = true },
             ChampionEvaluations =
                 comparison.IsChampion && result.Compared is { } scores ? [scores] : null,
-            PromotionObstacle = comparison.Obstacle,
+            PromotionObstacle = FindObstacle(spec, comparison, isRescored),
         };
+    }
+
+    private static string? FindObstacle(
+        FederatedSpec spec,
+        RoundComparison comparison,
+        bool isRescored
+    )
+    {
+        if (comparison.Obstacle is { } obstacle)
+            return ComparedAlias.IsOptional(spec) ? null : obstacle;
+        if (spec.Evaluation is { OnDevices: true, HeldOut: null })
+            return null;
+
+        // The champion's stored scores describe other examples, and probably other people.
+        if (
+            spec.Evaluation is { OnDevices: true }
+            && comparison is { IsChampion: false, Served.Champion: > 0 }
+            && ComparedAlias.TestsChampion(spec)
+        )
+            return "a rule names the champion, which devices did not score on the same examples. Set 'evaluation.compare_with' to it";
+        return isRescored && !spec.Promotion!.SkipsComparison ? comparison.Objection : null;
     }
 }

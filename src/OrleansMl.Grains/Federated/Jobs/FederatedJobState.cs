@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Federated.Trends;
 using OrleansMl.Services.Federated.Submission;
@@ -250,6 +251,21 @@ internal sealed record FederatedJobState
     [Id(71)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JobTrend? Trend { get; init; }
+
+    /// <summary>The result of the due evaluation's first round, which scored the model without its new inputs; otherwise null.</summary>
+    [Id(110)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CombinedRound? WithoutNew { get; init; }
+
+    /// <summary>The totals of the latest training round, if <see cref="ServerState"/> is a curvature; otherwise null.</summary>
+    [Id(111)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RoundTotals? Trained { get; init; }
+
+    /// <summary>Whether the job has had to open a round to all devices, after which none counts as held out.</summary>
+    [Id(112)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsHoldOutLifted { get; init; }
 
     /// <summary>The state that a restore brings back; null unless the resource is in the trash. Empty once it is purged.</summary>
     [Id(90)]

@@ -104,6 +104,7 @@ internal static class FederatedSpecs
             now.Evaluation?.TargetMax,
             next.Evaluation?.TargetMax
         );
+        RequireUnchanged("evaluation.held_out", now.Evaluation?.HeldOut, next.Evaluation?.HeldOut);
         RequireUnchanged("privacy.mechanism", now.Privacy?.Mechanism, next.Privacy?.Mechanism);
 
         // All rounds of DP-FTRL are one mechanism.

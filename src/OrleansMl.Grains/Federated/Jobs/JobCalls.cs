@@ -50,7 +50,15 @@ internal sealed class JobCalls(
     public Task<DeviceComparison?> FindComparisonAsync(
         FederatedJobState state,
         CancellationToken cancellationToken
-    ) => comparisons.FindAsync(state.Spec!, state.Start!, state.Comparison, cancellationToken);
+    ) =>
+        comparisons.FindAsync(
+            state.Spec!,
+            state.Start!,
+            state.Comparison,
+            state.Bases[^1],
+            state.Counted?.Statistics,
+            cancellationToken
+        );
 
     public Task<IReadOnlyList<ModelVersionId>> RegisterAsync(
         FederatedJobState state,

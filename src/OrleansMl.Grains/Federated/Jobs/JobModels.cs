@@ -82,7 +82,11 @@ internal static class JobModels
         )
             notes.Add(shortage);
 
-        if (state.Round is { } round && round.Quorum < state.Spec!.Cohort.Quorum && state.Spec.HasDefaultQuorum)
+        if (
+            state.Round is { } round
+            && round.Quorum < state.Spec!.Cohort.Quorum
+            && state.Spec.HasDefaultQuorum
+        )
             notes.Add(
                 $"Many devices have fallen silent, so round {round.Round} aimed for {round.Size:N0} updates with a quorum of {round.Quorum:N0}. To prevent that, set cohort.quorum."
             );

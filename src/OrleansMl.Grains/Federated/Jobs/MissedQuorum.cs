@@ -52,9 +52,11 @@ internal static class MissedQuorum
         if (resting > 0 && state.Population - resting < 2L * plan.Target)
             yield return $"{resting:N0} of the {state.Population:N0} eligible devices sit out (cohort.sit_out_rounds).";
 
-        var remedy = $"If the others have left, lower cohort.size and cohort.quorum {DeviceShortage.WithUpdate(state.Spec)}.";
+        var remedy =
+            $"If the others have left, lower cohort.size and cohort.quorum {DeviceShortage.WithUpdate(state.Spec)}.";
         if (Quorums.MayShrink(state.Spec) && plan.Quorum > Quorums.MinReduced)
-            remedy += $" Otherwise the job lowers them once those devices have been silent for days, if {Quorums.MinReduced} remain.";
+            remedy +=
+                $" Otherwise the job lowers them once those devices have been silent for days, if {Quorums.MinReduced} remain.";
         if (selected is not { } arrived)
         {
             yield return remedy;

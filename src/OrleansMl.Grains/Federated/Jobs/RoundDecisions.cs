@@ -6,6 +6,7 @@ using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Models;
+using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -133,6 +134,7 @@ internal static class RoundDecisions
         {
             Bases = bases,
             ServerState = result.ServerState,
+            Trained = state.FindNewtonTotals(),
             Dropped =
             [
                 .. state
@@ -174,7 +176,9 @@ internal static class RoundDecisions
         {
             Earlier =
             [
-                .. state.Earlier.Prepend(contributors).Take(GetNextRoundSpec(state).Cohort.SitOutRounds),
+                .. state
+                    .Earlier.Prepend(contributors)
+                    .Take(GetNextRoundSpec(state).Cohort.SitOutRounds),
             ],
             Contributors = TakesTurns(state)
                 ? DeviceTurns.Add(state.Contributors, contributors, state.Population)
@@ -236,7 +240,7 @@ internal static class RoundDecisions
     /// <summary>Checks whether only an evaluation round, which follows the current one, can register a version or end the job.</summary>
     private static bool AwaitsLaterRound(FederatedJobState state) =>
         state.Round?.Plan.Measure is { } measure
-            ? measure.Scoring is null
+            ? measure.Scoring is null || state.Round.IsWithoutNew
             : state.Spec!.Evaluation is { OnDevices: true };
 
     private static bool TakesTurns(FederatedJobState state) =>
@@ -260,9 +264,12 @@ internal static class RoundDecisions
         };
         if (result.Statistics is not null)
             return next with { Counted = result };
+        if (state.Round!.IsWithoutNew)
+            return next with { WithoutNew = result };
 
         return next with
         {
+            WithoutNew = null,
             IsEvaluationDue = false,
             Evaluated = result,
             Newest = state.Newest is { } newest

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Federated;
+using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -79,9 +80,21 @@ internal sealed class RoundEligibility(
         var spec = RoundDecisions.GetNextRoundSpec(host.State);
         var fitted = await draws.FitAsync(spec, cancellationToken);
         progress.NextQuorum = fitted.Quorum;
+        progress.NextAdmitsAll =
+            host.State.Round!.Group is not null
+            && await HeldOutRound.FindAsync(
+                draws,
+                host.State,
+                progress.DeviceReports.Declined,
+                cancellationToken
+            )
+                is null;
         progress.Shortage = await DeviceShortage.FindAsync(
             draws,
-            spec with { Cohort = fitted },
+            spec with
+            {
+                Cohort = fitted,
+            },
             resting,
             cancellationToken
         );

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Core.Operations;
+using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Selection;
 
@@ -45,6 +46,12 @@ internal sealed class RoundOpener(
                     .SelectMany(packed => DeviceNumbers.Unpack(packed.Span))
                     .ToHashSet()
                 : [];
+        var held = await HeldOutRound.FindAsync(
+            draws,
+            state,
+            state.LastRound is { Phase: RoundPhase.Failed } failed ? failed.Declined : null,
+            cancellationToken
+        );
         await draws.RefundAsync(spec, round, cancellationToken);
         var cohort = await draws.DrawAsync(
             spec,
@@ -52,12 +59,16 @@ internal sealed class RoundOpener(
             state.NextDraw,
             resting,
             measure is null ? state.Contributors : default,
+            held?.Group,
             cancellationToken
         );
-        var fitted =
-            cohort.Population < spec.Cohort.Size
-                ? await draws.FitAsync(spec, cancellationToken)
-                : spec.Cohort;
+        cohort = cohort with { Population = held?.Devices ?? cohort.Population };
+        var fitted = held?.Cohort
+            ?? (
+                cohort.Population < spec.Cohort.Size
+                    ? await draws.FitAsync(spec, cancellationToken)
+                    : spec.Cohort
+            );
 
         var isPoisson = spec.Cohort.Selection is CohortSelection.Poisson;
         if (cohort.Members is { } drawn && drawn.Count < fitted.Quorum)
@@ -66,7 +77,10 @@ internal sealed class RoundOpener(
                 resting.Count > 0 || cohort.Population < fitted.Quorum
                     ? await DeviceShortage.FindAsync(
                         draws,
-                        spec with { Cohort = fitted },
+                        spec with
+                        {
+                            Cohort = fitted,
+                        },
                         resting,
                         cancellationToken
                     )
@@ -108,8 +122,11 @@ internal sealed class RoundOpener(
             Now,
             isUpgradeOpen
         );
-        if (fitted.Size < spec.Cohort.Size)
+        plan = plan with { Group = held?.Group };
+        if (fitted != spec.Cohort)
             plan = plan with { Size = Math.Min(plan.Size, fitted.Size), Quorum = fitted.Quorum };
+        if (held?.Devices < plan.Target)
+            plan = plan with { Target = (int)held.Devices };
 
         logger.LogOpened(job, round, plan.Target, plan.Leaves);
         return RoundSchedule.Open(
@@ -126,6 +143,8 @@ internal sealed class RoundOpener(
             Reserves = DeviceNumbers.Pack(cohort.Reserves),
             IsReserved = spec.Privacy is { DeviceEpsilon: > 0 },
             Population = cohort.Population,
+            IsHoldOutLifted =
+                held is null && !state.NeedsStatistics() && HoldOut.GroupOf(spec) is not null,
             Earlier =
             [
                 .. (

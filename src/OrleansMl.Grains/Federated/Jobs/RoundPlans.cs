@@ -4,6 +4,7 @@ using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Training.Schedules;
+using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Updates.Measurements;
@@ -57,7 +58,11 @@ internal static class RoundPlans
             Job = spec.Name,
             Round = round,
             Plan = plan,
-            Base = state.Bases.Count > 0 ? state.Bases[^1] : JobModels.NoWeights,
+            Base =
+                state.IsWithoutNewDue() ? state.Start!.WithoutNew!.Value
+                : state.Bases.Count > 0 ? state.Bases[^1]
+                : JobModels.NoWeights,
+            IsWithoutNew = state.IsWithoutNewDue(),
             Earlier = [.. state.Bases.SkipLast(1)],
             BaseBytes = state.Start?.BaseBytes ?? 0,
             Layout = state.Start?.Layout ?? JobModels.NoWeights,
@@ -86,7 +91,10 @@ internal static class RoundPlans
         if (state.NeedsStatistics())
             return MeasurementPlans.ForStatistics(state.Spec!);
         return state.IsEvaluationDue
-            ? MeasurementPlans.ForEvaluation(state.Spec!, state.Start!.Scoring!)
+            ? MeasurementPlans.ForEvaluation(
+                state.Spec!,
+                state.IsWithoutNewDue() ? state.Start!.ScoreWithoutNew() : state.Start!.Scoring!
+            )
             : null;
     }
 

@@ -28,6 +28,9 @@ internal sealed class RoundProgress(TimeProvider time)
     /// <summary>The quorum of a round that opened now, or null if it is unknown.</summary>
     public int? NextQuorum { get; set; }
 
+    /// <summary>Whether a round that opened now would admit the devices that this one bars as held out, or as not held out.</summary>
+    public bool NextAdmitsAll { get; set; }
+
     /// <summary>Whether this round or the previous one was below its quorum at a deadline.</summary>
     public bool IsWaiting => _waitingSince is not null || MissedQuorumMessage is not null;
 
@@ -54,6 +57,7 @@ internal sealed class RoundProgress(TimeProvider time)
         _waitingSince = null;
         Shortage = null;
         NextQuorum = null;
+        NextAdmitsAll = false;
         _reachableAt = Now;
         _deadlineExtension = TimeSpan.Zero;
     }
@@ -123,6 +127,7 @@ internal sealed class RoundProgress(TimeProvider time)
         if (
             verdict is not RoundVerdict.Short
             || NextQuorum < plan.Quorum
+            || NextAdmitsAll
             || !(state.IsBuffered() || _failedOver || MayWait(state, selected))
         )
             return false;

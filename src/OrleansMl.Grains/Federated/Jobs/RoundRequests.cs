@@ -1,3 +1,4 @@
+using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Submission;
 
@@ -31,6 +32,11 @@ internal static class RoundRequests
             Evaluate =
                 RoundDecisions.MustEvaluate(state) && !RoundDecisions.HasUnregisteredWeights(state),
             Comparison = state.Comparison,
+            Evaluated = state.GetEvaluatedDevices(),
+            WithoutNew = state.WithoutNew,
+            Trained = state.Trained,
+            Prior = state.Start?.Prior,
+            Added = state.Start?.Added,
             Population = state.Population,
             Privacy = state.Privacy,
         };

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Operations;
@@ -60,6 +61,9 @@ internal static class RoundVersions
         await new JobPublication(grains, spec, state.Start).PublishAsync(
             versions[0],
             result.Base,
+            state.FindNewtonTotals() is { } totals
+                ? NewtonPrior.CountLearned(state.Start.Prior, totals)
+                : null,
             cancellationToken
         );
         return versions;

@@ -36,12 +36,13 @@ internal sealed class ComparedWeights(IGrainFactory grains, RoundFiles files, Tr
         CancellationToken cancellationToken
     ) => DescribeAsync(start.Package!.Weights, cancellationToken);
 
-    /// <summary>Derives the weights on a compute slot.</summary>
+    /// <summary>Derives the weights on a compute slot. The version grows as the job's start did.</summary>
     /// <exception cref="InvalidInputException">The version needs another graph.</exception>
     public async Task<DeviceFile> BuildAsync(
         FederatedSpec spec,
         ModelVersionId other,
         DevicePackage own,
+        FederatedStatistics? statistics,
         CancellationToken cancellationToken
     )
     {
@@ -51,7 +52,8 @@ internal sealed class ComparedWeights(IGrainFactory grains, RoundFiles files, Tr
                 Model = spec.Model with { Start = other },
             },
             isRequired: true,
-            cancellationToken
+            cancellationToken,
+            statistics
         );
         if (package!.Manifest != own.Manifest)
             throw new InvalidInputException(

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training.Online;
@@ -17,6 +18,7 @@ namespace OrleansMl.Services.Federated.Evaluations;
 internal sealed class DeviceComparisons(
     IGrainFactory grains,
     ComparedWeights weights,
+    OmittedWeights omitted,
     IProjects projects,
     IOptions<FederatedOptions> options,
     TimeProvider time
@@ -27,10 +29,30 @@ internal sealed class DeviceComparisons(
 
     /// <summary>Returns null while a compute slot derives the version's weights.</summary>
     /// <param name="previous">What the job's previous evaluation compared with, or null.</param>
+    /// <param name="own">The weights to evaluate.</param>
     public async Task<DeviceComparison?> FindAsync(
         FederatedSpec spec,
         PreparedModel start,
         RoundComparison? previous,
+        ArtifactId own,
+        FederatedStatistics? statistics,
+        CancellationToken cancellationToken
+    )
+    {
+        var found = await FindComparedAsync(spec, start, previous, statistics, cancellationToken);
+        return found is not null && start.Added is { Inputs.Count: > 0 }
+            ? found with
+            {
+                WithoutNew = await omitted.StoreAsync(start, own, cancellationToken),
+            }
+            : found;
+    }
+
+    private async Task<DeviceComparison?> FindComparedAsync(
+        FederatedSpec spec,
+        PreparedModel start,
+        RoundComparison? previous,
+        FederatedStatistics? statistics,
         CancellationToken cancellationToken
     )
     {
@@ -62,7 +84,7 @@ internal sealed class DeviceComparisons(
             var isUnchanged = previous is null ? alias is null : previous.Version == version;
             var file = (isUnchanged ? start.Scoring!.Compared : null)
                 ?? await weights.FindAsync(start, version, cancellationToken)
-                ?? await PollBuildAsync(spec, start, version);
+                ?? await PollBuildAsync(spec, start, version, statistics);
             return file is null ? null : new(comparison, file);
         }
         catch (Exception error) when (IsObstacle(error))
@@ -104,13 +126,14 @@ internal sealed class DeviceComparisons(
     private async Task<DeviceFile?> PollBuildAsync(
         FederatedSpec spec,
         PreparedModel start,
-        ModelVersionId version
+        ModelVersionId version,
+        FederatedStatistics? statistics
     )
     {
         if (_build?.Version != version)
             _build = (
                 version,
-                Task.Run(() => BuildAsync(spec, start, version), CancellationToken.None)
+                Task.Run(() => BuildAsync(spec, start, version, statistics), CancellationToken.None)
             );
 
         var build = _build.Value.Weights;
@@ -124,14 +147,21 @@ internal sealed class DeviceComparisons(
     private async Task<DeviceFile> BuildAsync(
         FederatedSpec spec,
         PreparedModel start,
-        ModelVersionId version
+        ModelVersionId version,
+        FederatedStatistics? statistics
     )
     {
         var limit = options.Value.OptionalGraphTimeout;
         using var timeout = new CancellationTokenSource(limit, time);
         try
         {
-            return await weights.BuildAsync(spec, version, start.Package!, timeout.Token);
+            return await weights.BuildAsync(
+                spec,
+                version,
+                start.Package!,
+                statistics,
+                timeout.Token
+            );
         }
         catch (OperationCanceledException error) when (timeout.IsCancellationRequested)
         {

@@ -6,10 +6,12 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Training.Online;
+using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Training;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Submission;
+using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Services.Federated.Evaluations;
 
@@ -18,7 +20,8 @@ internal sealed class ReferenceScores(
     IGrainFactory grains,
     RoundFiles files,
     StartModel models,
-    RoundEvaluation evaluation
+    RoundEvaluation evaluation,
+    OmittedWeights omitted
 )
 {
     private const int MaxCached = 256;
@@ -44,25 +47,76 @@ internal sealed class ReferenceScores(
         result = result with { StartMetrics = initial?.Metrics };
 
         // Each cluster has its own model, and so its own champion.
-        return result.Clusters.Count > 0
-            ? result
-            : await AddChampionAsync(result, request.Spec, start, cancellationToken);
+        if (result.Clusters.Count > 0)
+            return result;
+
+        result = await AddChampionAsync(result, request.Spec, start, cancellationToken);
+        return request.Added is { Inputs.Count: > 0 }
+            ? await AddWithoutNewAsync(result, request, start, initial, cancellationToken)
+            : result;
+    }
+
+    private async Task<CombinedRound> AddWithoutNewAsync(
+        CombinedRound result,
+        CombineRound request,
+        ModelVersionSnapshot start,
+        Evaluation? initial,
+        CancellationToken cancellationToken
+    )
+    {
+        using var folder = new RoundFolder();
+        var model = folder.File("model.onnx");
+        await models.WriteAsync(
+            start,
+            request.Template,
+            await omitted.WriteAsync(
+                request.Template!,
+                request.Added!,
+                result.Base,
+                folder,
+                cancellationToken
+            ),
+            RoundForm.LayoutOf(request.Round.Plan.Model),
+            model,
+            cancellationToken
+        );
+        var scores = await evaluation.ScoreAsync(
+            start,
+            model,
+            request.Spec.Evaluation!,
+            cancellationToken
+        );
+        return result with
+        {
+            Evaluations =
+            [
+                MeasuredEvaluation.Merge(result.Evaluations[0], MeasuredEvaluation.Rename(scores)),
+            ],
+            Comparison = result.Comparison! with
+            {
+                Objection = initial is null
+                    ? null
+                    : LossGain.Find(scores, initial, scores.Examples)?.FindHarm(),
+            },
+        };
     }
 
     private static CombinedRound AddDeviceComparison(CombinedRound result, CombineRound request)
     {
+        // The next round reports the comparison.
+        if (request.Round.IsWithoutNew)
+            return result;
+
         var comparison = request.Comparison;
         result = result with
         {
-            Comparison = comparison,
             StartMetrics = comparison?.Version == request.Start ? result.Compared?.Metrics : null,
         };
-        return comparison?.Obstacle is { } obstacle
-            ? WithNote(
-                result,
-                $"The evaluation has no gains and promotes nothing, because {obstacle}."
-            )
-            : result;
+        if (comparison?.Obstacle is not { } obstacle)
+            return result;
+
+        var effect = ComparedAlias.IsOptional(request.Spec) ? "" : " and promotes nothing";
+        return WithNote(result, $"The evaluation has no gains{effect}, because {obstacle}.");
     }
 
     private static CombinedRound WithNote(CombinedRound result, string note) =>
@@ -118,7 +172,7 @@ internal sealed class ReferenceScores(
                 },
             };
 
-        return PromotionPolicy.Parse(spec.Promotion?.When ?? []).Any(rule => rule.TestsChampion)
+        return ComparedAlias.TestsChampion(spec)
             ? WithNote(
                 result,
                 $"The champion {champion.Id} cannot be scored on {spec.Evaluation!.Dataset}, so the promotion rules use its stored scores, which may describe other rows."

@@ -15,12 +15,14 @@ internal sealed class JobPublication(IGrainFactory grains, FederatedSpec spec, P
     public Task PublishStartAsync(CancellationToken cancellationToken) =>
         start is { Package.HasNewOutputs: false, Start: { } version }
         && version.Name == spec.Model.RegisterAs
-            ? PublishAsync(version, start.Base, cancellationToken)
+            ? PublishAsync(version, start.Base, examples: null, cancellationToken)
             : Task.CompletedTask;
 
+    /// <param name="examples">See <see cref="DeviceVersionFiles.Examples"/>.</param>
     public async Task PublishAsync(
         ModelVersionId version,
         ArtifactId weights,
+        double? examples,
         CancellationToken cancellationToken
     )
     {
@@ -43,6 +45,7 @@ internal sealed class JobPublication(IGrainFactory grains, FederatedSpec spec, P
             work
         )
         {
+            Examples = examples,
             TrainedBy =
                 version == start.Start
                     ? []

@@ -2,7 +2,11 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Services.Federated.Aggregation;
 
 namespace OrleansMl.Services.Federated.Rounds;
@@ -35,6 +39,21 @@ internal sealed record CombineRound
 
     /// <summary>In an evaluation round, what the devices compared with.</summary>
     public RoundComparison? Comparison { get; init; }
+
+    /// <summary>In an evaluation round, whom its devices stand for.</summary>
+    public EvaluatedDevices Evaluated { get; init; }
+
+    /// <summary>In an evaluation round, the result for the same weights without the new inputs, if the job has any.</summary>
+    public CombinedRound? WithoutNew { get; init; }
+
+    /// <summary>The totals of the round that gave <see cref="ServerState"/>, if that is a curvature.</summary>
+    public RoundTotals? Trained { get; init; }
+
+    /// <summary>What the start version has learned, or null if only the job's examples count.</summary>
+    public NewtonPrior? Prior { get; init; }
+
+    /// <summary>What the job's features add to its start version, or null.</summary>
+    public AddedFeatures? Added { get; init; }
 
     /// <summary>Eligible devices when the round opened.</summary>
     public long Population { get; init; }

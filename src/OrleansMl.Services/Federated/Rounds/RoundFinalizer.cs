@@ -175,7 +175,7 @@ internal sealed class RoundFinalizer(
                     Combine(
                         input,
                         form,
-                        StrategyOf(form, template),
+                        StrategyOf(request, form, template),
                         privacy?.Noise(form.Layout.Elements),
                         cancellationToken
                     ),
@@ -200,13 +200,19 @@ internal sealed class RoundFinalizer(
     }
 
     /// <param name="template">The path of the model file, if the strategy needs the model's plan.</param>
-    private IServerStrategy StrategyOf(RoundForm form, string? template)
+    private IServerStrategy StrategyOf(CombineRound request, RoundForm form, string? template)
     {
         if (template is null)
             return custom.Create(form.Brief.Spec, form.Layout) ?? form.Strategy;
 
         using var onnx = File.OpenRead(template);
-        return Newton.For(form.Brief.Spec, PlanFile.Find(onnx)!, form.Layout);
+        return Newton.For(
+            form.Brief.Spec,
+            PlanFile.Find(onnx)!,
+            form.Layout,
+            request.Prior,
+            request.Added
+        );
     }
 
     private static CombinedWeights Combine(

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Measurements;
+using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Updates;
 using OrleansMl.Services.Operations;
@@ -16,13 +17,19 @@ internal sealed class RoundMeasurement(RoundFiles files)
     )
     {
         var totals = await AddUpAsync(request, cancellationToken);
+        var distance = await ComparedDistance.FindAsync(files, request, cancellationToken);
         return await DedicatedThread.RunAsync(
-            () => Compute(request, privacy, totals),
+            () => Compute(request, privacy, totals, distance),
             cancellationToken
         );
     }
 
-    private static CombinedRound Compute(CombineRound request, RoundPrivacy? privacy, long[] totals)
+    private static CombinedRound Compute(
+        CombineRound request,
+        RoundPrivacy? privacy,
+        long[] totals,
+        double? distance
+    )
     {
         var round = request.Round;
         var updates = request.Leaves.Sum(static leaf => leaf.Updates);
@@ -49,11 +56,33 @@ internal sealed class RoundMeasurement(RoundFiles files)
             return result with { Statistics = statistics, Notes = notes };
         }
 
-        var evaluation = MeasuredEvaluation.Compute(sums);
+        var evaluation = MeasuredEvaluation.Compute(
+            sums,
+            new(request.Evaluated)
+            {
+                IsContinued =
+                    request.Prior is not null
+                    && Math.Max(request.Population, updates) >= HoldOut.MinFleet,
+                IsWithoutNew = round.IsWithoutNew,
+                Distance = distance,
+            }
+        );
+        var withoutNew = request.WithoutNew;
         return result with
         {
-            Evaluations = [evaluation.Own],
+            Evaluations =
+            [
+                withoutNew is null
+                    ? evaluation.Own
+                    : MeasuredEvaluation.Merge(evaluation.Own, withoutNew.Evaluations[0]),
+            ],
             Compared = evaluation.Compared,
+            Comparison = request.Comparison is { } comparison
+                ? comparison with
+                {
+                    Objection = withoutNew?.Comparison?.Objection ?? evaluation.Objection,
+                }
+                : null,
             Notes = [.. evaluation.Notes, .. SkippedExamples.FindNotes(request.Leaves, "held-out")],
         };
     }

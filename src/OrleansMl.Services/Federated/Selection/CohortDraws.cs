@@ -18,17 +18,22 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
     /// <summary>A draw among this many devices takes about a millisecond.</summary>
     private const int MaxInlineDevices = 2_000;
 
+    /// <summary>Among more devices than this, the held-out ones are not counted, because their fraction is close to the expected one.</summary>
+    private const int MaxCountedDevices = 10_000;
+
     /// <summary>Draws a round's cohort. The same registry, key and draw give the same one.</summary>
     /// <param name="key">The key of the job's <see cref="CohortLottery"/>.</param>
     /// <param name="number">The draw's number.</param>
     /// <param name="resting">Devices excluded from this round.</param>
     /// <param name="served">The packed devices that have had their turn, and become members only if the others are too few.</param>
+    /// <param name="group">The devices that a sample of fixed size comes from, or null for all.</param>
     public async Task<Cohort> DrawAsync(
         FederatedSpec job,
         ReadOnlyMemory<byte> key,
         long number,
         IReadOnlyCollection<long> resting,
         ReadOnlyMemory<byte> served,
+        DeviceGroup? group,
         CancellationToken cancellationToken
     )
     {
@@ -53,7 +58,16 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
             MaxPrivacyRho = FederatedPlanner.MaxDeviceRho(job),
         };
         if (spec.Selection is CohortSelection.Sample)
-            return await SampleAsync(job, draw, key, number, population, served, cancellationToken);
+            return await SampleAsync(
+                job,
+                draw,
+                key,
+                number,
+                population,
+                served,
+                group,
+                cancellationToken
+            );
 
         // The noisy sum is divided by the expected cohort size, which needs the exact count. The cached one can be out of date, and includes excluded devices.
         if (job.Privacy is { Type: PrivacyKind.Central })
@@ -107,6 +121,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         long number,
         long population,
         ReadOnlyMemory<byte> served,
+        DeviceGroup? group,
         CancellationToken cancellationToken
     )
     {
@@ -116,13 +131,13 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
             Pacing.CountInvitations(job.Cohort.Size, job.Cohort.Overprovision)
                 / Math.Max(1, population)
         );
-        var invited = await ListAsync(draw, new(key, rate), number, cancellationToken);
+        var invited = await InviteAsync();
 
         // Few devices may be left that neither sit out nor have spent their budget. A higher rate keeps those invited so far.
         while (invited.Count < places && rate < 1)
         {
             rate = Math.Min(1, rate * Pacing.DevicesPerPlace);
-            invited = await ListAsync(draw, new(key, rate), number, cancellationToken);
+            invited = await InviteAsync();
         }
 
         long[] order = [.. invited];
@@ -145,6 +160,13 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
             Reserves = [.. order.Skip(places).Take(reserves).Order()],
             TimetableRate = rate < 1 ? rate : null,
         };
+
+        async Task<List<long>> InviteAsync() =>
+            [
+                .. (await ListAsync(draw, new(key, rate), number, cancellationToken)).Where(
+                    device => group?.Contains(device) is not false
+                ),
+            ];
     }
 
     private async Task<IReadOnlyList<long>> ListAsync(
@@ -189,6 +211,31 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         IReadOnlyCollection<long> resting,
         CancellationToken cancellationToken
     ) => CountAsync(job, new() { Except = resting }, cancellationToken);
+
+    /// <summary>Counts a job's eligible devices inside and outside a group of held-out ones.</summary>
+    public async Task<HoldOut> CountHeldOutAsync(
+        FederatedSpec job,
+        DeviceGroup group,
+        CancellationToken cancellationToken
+    )
+    {
+        var sets = await FindSetsAsync(job, cancellationToken);
+        var highest = await devices.GetHighestNumberAsync(cancellationToken);
+        if (highest > MaxCountedDevices)
+        {
+            var population = await devices.CountAsync(sets, cancellationToken);
+            var expected = (long)(group.Fraction * population);
+            return new(group, expected, population - expected);
+        }
+
+        var eligible = await devices.FilterEligibleAsync(
+            new() { LabelSets = sets, MaxPrivacyRho = FederatedPlanner.MaxDeviceRho(job) },
+            [.. Enumerable.Range(1, (int)highest).Select(number => (long)number)],
+            cancellationToken
+        );
+        var heldOut = eligible.Count(group.Contains);
+        return new(group, heldOut, eligible.Count - heldOut);
+    }
 
     /// <summary>Counts a job's eligible devices, including the silent ones. Reads all devices.</summary>
     public Task<long> CountEnrolledAsync(FederatedSpec job, CancellationToken cancellationToken) =>

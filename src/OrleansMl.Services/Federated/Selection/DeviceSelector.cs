@@ -334,7 +334,11 @@ public sealed class DeviceSelector : IOfferSink, IDatabaseCache
     private SelectionResult Admit(SelectorSnapshot book, OpenRound round, in DeviceRequest request)
     {
         var device = request.Device.Number;
-        if (round.IsReserve(request) && _time.GetUtcNow() is var now && now < round.Offer.ReservesAt)
+        if (
+            round.IsReserve(request)
+            && _time.GetUtcNow() is var now
+            && now < round.Offer.ReservesAt
+        )
         {
             // A device that has had its turn is a reserve in many rounds, and would otherwise return for each of them.
             var next = RetryAtNextRound(book, request, Reserve);

@@ -8,6 +8,7 @@ using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Measurements;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
@@ -138,10 +139,8 @@ public sealed class FederatedSubmission(
                 : await DatasetAsync(document.Dataset, cancellationToken);
         var spec = document.Resolve(start, dataset, by, compared);
 
-        if (spec.Model.Features is not null && compared is not null)
-            throw new InvalidInputException(
-                $"evaluation.compare_with: a job that starts from its features gets its own scaling, so devices cannot score {compared} with its graph. To improve that version, set 'model.start' to it, and 'strategy.type' to newton."
-            );
+        if (spec.Model is { Start: null, Features: not null } && known is null)
+            await RequireNoComparisonAsync(spec, cancellationToken);
 
         spec =
             known is null
@@ -151,7 +150,9 @@ public sealed class FederatedSubmission(
                 ? newton
                 : DefaultStrategies.Apply(document, spec, known);
         spec = SecureDefaults.Apply(document, spec, known, isSimulated);
-        if (upgrade is not null && await upgrade.IsOpenAsync(cancellationToken))
+        var isUpgradeOpen = upgrade is not null && await upgrade.IsOpenAsync(cancellationToken);
+        spec = ContinuedJobs.Apply(spec, known, isUpgradeOpen);
+        if (isUpgradeOpen)
             spec = spec with { Stop = ForPreviousRelease(spec) };
         if (strategies is not null)
             spec = spec with { Strategy = strategies.Resolve(spec.Strategy) };
@@ -163,6 +164,32 @@ public sealed class FederatedSubmission(
         if (startCheck is not null)
             await startCheck.CheckConditionsAsync(spec, cancellationToken);
         return spec;
+    }
+
+    /// <summary>Rejects a job from features that needs the devices' scores of an existing version.</summary>
+    private async Task RequireNoComparisonAsync(
+        FederatedSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
+        var compared = spec.Evaluation?.CompareWith;
+        var key = compared is null ? "promotion.when" : "evaluation.compare_with";
+        var name = spec.Model.RegisterAs;
+        if (
+            compared is null
+            && spec.Evaluation is { OnDevices: true }
+            && ComparedAlias.TestsChampion(spec)
+        )
+            compared =
+                await grains.GetGrain<IModelGrain>(name).GetAsync(cancellationToken) is { } model
+                && model.Aliases.TryGetValue(PromotionPolicy.ChampionAlias, out var champion)
+                    ? new(name, champion)
+                    : null;
+
+        if (compared is not null)
+            throw new InvalidInputException(
+                $"{key}: a job that starts from its features gets its own scaling, so devices cannot score {compared} with its graph. Add 'model.start: {compared}'; the job can keep its features, also new ones."
+            );
     }
 
     /// <summary>The previous release lacks the key <c>fail_without_devices</c>, and infers it from the limit.</summary>

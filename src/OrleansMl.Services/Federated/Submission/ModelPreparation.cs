@@ -32,6 +32,7 @@ internal sealed class ModelPreparation(
     TrainingGraphs graphs,
     RoundEvaluation evaluation,
     ScoringPreparation scoring,
+    StartPriors priors,
     IProjects projects,
     IOptions<DeviceOptions> devices
 )
@@ -76,7 +77,8 @@ internal sealed class ModelPreparation(
             cancellationToken,
             request.Statistics
         );
-        notes = [.. notes, .. NewtonRules.Suggest(spec, plan)];
+        var added = StartCheck.FindAdded(spec, plan);
+        notes = [.. notes, .. added?.Describe() ?? [], .. NewtonRules.Suggest(spec, plan)];
 
         // A job that gets its graph only when it is resumed has been training the version's own weights file.
         var initial =
@@ -119,8 +121,11 @@ internal sealed class ModelPreparation(
             Scoring = await scoring.PrepareAsync(
                 DeclaredModels.NarrowEvaluation(spec, request.Statistics),
                 package,
+                request.Statistics,
                 cancellationToken
             ),
+            Added = added,
+            Prior = await priors.FindAsync(version, added, cancellationToken),
             Notes = unmatched is null ? notes : [.. notes, unmatched],
         };
     }

@@ -2,6 +2,8 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Services.Federated.Aggregation;
 
 namespace OrleansMl.Services.Federated.Submission;
@@ -58,10 +60,22 @@ internal sealed record PreparedModel
     [Id(10)]
     public DeviceScoring? Scoring { get; init; }
 
+    /// <summary>What the job's features add to its start version, or null if it does not have both.</summary>
+    [Id(11)]
+    public AddedFeatures? Added { get; init; }
+
+    /// <summary>What the start version has learned, or null if only the job's examples count.</summary>
+    [Id(12)]
+    public NewtonPrior? Prior { get; init; }
+
+    /// <summary>The weights of the latest evaluation without the new inputs, or null.</summary>
+    [Id(13)]
+    public ArtifactId? WithoutNew { get; init; }
+
     /// <summary>Returns the package whose model file gets the trained weights, or null if the start version's own file does.</summary>
     public DevicePackage? Template() => RequiresGraph ? Package : null;
 
-    /// <summary>Returns the manifest, the files that it names, and the weights of a compared version.</summary>
+    /// <summary>Returns the manifest, the files that it names, and the other weights that an evaluation scores.</summary>
     public IEnumerable<ArtifactId> DeviceFiles() =>
         [.. Package?.Files.Select(static file => file.Sha256) ?? [], .. ComparedFiles()];
 
@@ -79,6 +93,17 @@ internal sealed record PreparedModel
         return Model with { Graph = graph with { Required = RequiresGraph } };
     }
 
-    private ArtifactId[] ComparedFiles() =>
-        Scoring?.Compared is { } compared ? [compared.Sha256] : [];
+    /// <summary>Returns the weights that evaluations score in addition to the job's.</summary>
+    public IReadOnlyList<ArtifactId> ComparedFiles() =>
+        [
+            .. Scoring?.Compared is { } compared ? [compared.Sha256] : (ArtifactId[])[],
+            .. WithoutNew is { } own ? [own, Package!.Weights] : (ArtifactId[])[],
+        ];
+
+    /// <summary>Returns the scoring without the new inputs. It compares with the start, because a later champion may have them too.</summary>
+    public DeviceScoring ScoreWithoutNew() =>
+        Scoring! with
+        {
+            Compared = new() { Sha256 = Package!.Weights, Bytes = BaseBytes },
+        };
 }

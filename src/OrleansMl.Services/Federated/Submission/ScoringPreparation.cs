@@ -18,6 +18,7 @@ internal sealed class ScoringPreparation(RoundFiles files, ComparedWeights compa
     public async Task<DeviceScoring?> PrepareAsync(
         FederatedSpec spec,
         DevicePackage? package,
+        FederatedStatistics? statistics,
         CancellationToken cancellationToken
     )
     {
@@ -29,7 +30,13 @@ internal sealed class ScoringPreparation(RoundFiles files, ComparedWeights compa
         if (evaluation.CompareWith is { } other)
             scoring = scoring with
             {
-                Compared = await compared.BuildAsync(spec, other, package, cancellationToken),
+                Compared = await compared.BuildAsync(
+                    spec,
+                    other,
+                    package,
+                    statistics,
+                    cancellationToken
+                ),
             };
 
         ConditionMetrics.Check(spec, scoring);

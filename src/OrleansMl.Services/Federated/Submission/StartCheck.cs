@@ -56,7 +56,10 @@ internal sealed class StartCheck(
     )
     {
         if (version.Weights is not { } weights)
+        {
+            FindAdded(spec, plan: null);
             return (null, true);
+        }
 
         var plan = await starts.FindPlanAsync(version, cancellationToken);
         if (plan?.Trees is not null)
@@ -76,11 +79,28 @@ internal sealed class StartCheck(
             );
 
         var requiresGraph =
-            spec.Model.Tuning is not null
+            FindAdded(spec, plan) is not null
+            || spec.Model.Tuning is not null
             || Newton.VariantOf(spec) is not null
             || plan?.Graph is not null
             || version.Signature.Inputs.Any(static input => input.Preprocessed);
         return (plan, requiresGraph);
+    }
+
+    /// <summary>Returns what a job's features add to its start, or null if it does not have both.</summary>
+    /// <exception cref="InvalidInputException">The start cannot grow in this way.</exception>
+    public static AddedFeatures? FindAdded(FederatedSpec spec, ModelPlan? plan)
+    {
+        if (!TableFeatures.Grows(spec.Model))
+            return null;
+
+        var isConverted =
+            Newton.VariantOf(spec) is not null && AdditiveModels.FindObstacle(plan) is null;
+        return AddedFeatures.Find(
+            spec.Model.Start!.Value,
+            isConverted ? AdditiveModels.Plan(plan!) : plan,
+            TableFeatures.Of(spec.Model)!
+        );
     }
 
     private async Task<ModelPlan?> FindPlanAsync(

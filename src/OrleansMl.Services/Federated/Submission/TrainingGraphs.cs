@@ -150,7 +150,7 @@ internal sealed class TrainingGraphs(
         {
             Newton = Newton.VariantOf(spec),
             Declared =
-                spec.Model.Start is null && statistics is not null
+                spec.Model.Features is not null && statistics is not null
                     ? DeclaredModels.Create(
                         TableFeatures.Of(spec.Model)!,
                         statistics,

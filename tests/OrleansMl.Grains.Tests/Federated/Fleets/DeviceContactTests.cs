@@ -19,7 +19,11 @@ public sealed class DeviceContactTests
         var devices = new MemoryDeviceRegistry(new FaultPlan(), time);
         using var notes = new DeviceNotes(devices, time, NullLogger<DeviceNotes>.Instance);
         await devices.RegisterManyAsync(
-            [.. Enumerable.Range(1, Devices).Select(i => (ReadOnlyMemory<byte>)BitConverter.GetBytes(i))],
+            [
+                .. Enumerable
+                    .Range(1, Devices)
+                    .Select(i => (ReadOnlyMemory<byte>)BitConverter.GetBytes(i)),
+            ],
             new Dictionary<string, string>(),
             Token
         );

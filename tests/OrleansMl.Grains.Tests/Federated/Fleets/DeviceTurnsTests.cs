@@ -20,7 +20,11 @@ public sealed class DeviceTurnsTests
         var clock = new VirtualClock();
         var devices = new MemoryDeviceRegistry(new FaultPlan(), clock);
         await devices.RegisterManyAsync(
-            [.. Enumerable.Range(1, Devices).Select(i => (ReadOnlyMemory<byte>)BitConverter.GetBytes(i))],
+            [
+                .. Enumerable
+                    .Range(1, Devices)
+                    .Select(i => (ReadOnlyMemory<byte>)BitConverter.GetBytes(i)),
+            ],
             new Dictionary<string, string>(),
             Token
         );
@@ -36,12 +40,18 @@ public sealed class DeviceTurnsTests
             await job.AdvanceAsync(Token);
             for (var device = 1; device <= Devices; device++)
             {
-                if (job.CheckIn(device).Round is { } round && job.Submit(device, round.Round) is null)
+                if (
+                    job.CheckIn(device).Round is { } round
+                    && job.Submit(device, round.Round) is null
+                )
                     contributors.Add(device);
             }
             clock.Seconds = job.DueAt;
         }
 
-        Assert.Equal([Devices, Devices], contributors.Chunk(Devices).Select(pass => pass.Distinct().Count()));
+        Assert.Equal(
+            [Devices, Devices],
+            contributors.Chunk(Devices).Select(pass => pass.Distinct().Count())
+        );
     }
 }

@@ -177,14 +177,7 @@ internal sealed class VirtualJob
                 Base = Weights,
                 Privacy = spent,
             };
-            _state = RoundDecisions.Succeed(
-                _state,
-                record with
-                {
-                    Result = result,
-                },
-                keepBases: 1
-            );
+            _state = RoundDecisions.Succeed(_state, record with { Result = result }, keepBases: 1);
             if (RoundDecisions.TracksContributors(_state))
                 _state = RoundDecisions.AddContributors(
                     _state,

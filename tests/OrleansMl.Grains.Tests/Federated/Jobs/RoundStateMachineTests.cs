@@ -211,7 +211,10 @@ public sealed class RoundStateMachineTests
 
         await EnrolAsync(2);
         await PassAsync(TimeSpan.FromMinutes(1));
-        Assert.StartsWith("The job is waiting for more devices", _host.Machine.CreateSnapshot().Error);
+        Assert.StartsWith(
+            "The job is waiting for more devices",
+            _host.Machine.CreateSnapshot().Error
+        );
         Assert.Contains("oml federated-job update job", _host.Machine.CreateSnapshot().Error);
 
         _host.Machine.Progress.DeviceReports.Take(
@@ -274,7 +277,11 @@ public sealed class RoundStateMachineTests
         {
             Assert.Equal(16, _host.State.Round!.Quorum);
             await _host.Devices.ReportAsync(
-                [.. Enumerable.Range(1, left).Select(device => new DeviceReport { Device = device })],
+                [
+                    .. Enumerable
+                        .Range(1, left)
+                        .Select(device => new DeviceReport { Device = device }),
+                ],
                 Token
             );
             await PassAsync(TimeSpan.FromDays(1));

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Federated.Rounds.SecondOrder;
@@ -37,6 +38,84 @@ internal sealed class Curvature(
         }
     }
 
+    /// <summary>Returns the curvature of the same rows as the job's start saw them: without the new inputs and values, and with unrelated inputs.</summary>
+    public Curvature Without(AddedFeatures added)
+    {
+        double[] ownSums = [.. sums];
+        double[] ownSquares = [.. squares];
+        var first = 0;
+        foreach (var input in layout.Inputs)
+        {
+            var end = first + input.Width;
+            if (added.Inputs.Contains(input.Name))
+                foreach (var (i, value) in ModelGrowth.EncodeMissing(input).Index())
+                {
+                    ownSums[first + i] = total * value;
+                    ownSquares[first + i] = total * value * value;
+                }
+
+            // A category's first feature stands for the unlisted values.
+            for (var i = end - added.Values.GetValueOrDefault(input.Name); i < end; i++)
+            {
+                ownSums[first] += ownSums[i];
+                ownSquares[first] += ownSquares[i];
+                ownSums[i] = ownSquares[i] = 0;
+            }
+            first = end;
+        }
+
+        var ranks = layout
+            .Paired.Select(block =>
+                Matrices.Dot(block.RankWeights(), ownSums.AsSpan(block.First, block.Count))
+            )
+            .ToList();
+        double[] products = [.. ranks.SelectMany(a => ranks.Select(b => a * b / _total))];
+        return new(layout, total, ownSums, ownSquares, products);
+    }
+
+    /// <summary>Returns the curvature with a multiple of other rows.</summary>
+    public Curvature Add(Curvature other, double factor)
+    {
+        var (otherTotal, otherSums, otherSquares, otherPairs) = other.GetSums();
+        return new(
+            layout,
+            total + (factor * otherTotal),
+            Sum(sums, otherSums),
+            Sum(squares, otherSquares),
+            Sum(pairs, otherPairs)
+        );
+
+        double[] Sum(double[] one, double[] two) => [.. one.Zip(two, (a, b) => a + (factor * b))];
+    }
+
+    /// <summary>Returns the Hessian times a change of the weights and the bias, as if the inputs were unrelated.</summary>
+    public (double[] Weights, double Bias) Multiply(double[] change, double biasChange)
+    {
+        var shift = biasChange + (Matrices.Dot(sums, change) / _total);
+        var product = Array.ConvertAll(sums, sum => sum * shift);
+        foreach (var block in layout.Blocks)
+        {
+            var own = change[block.First..(block.First + block.Count)];
+            var mean = Matrices.Dot(sums.AsSpan(block.First, block.Count), own) / _total;
+            var centered = block.Ramps is null
+                ? own.Select(
+                    (value, i) =>
+                        (squares[block.First + i] * value) - (sums[block.First + i] * mean)
+                )
+                : Matrices.Multiply(Describe(block).Covariance, own);
+            foreach (var (i, value) in centered.Index())
+                product[block.First + i] += value;
+        }
+        return (product, _total * shift);
+    }
+
+    /// <summary>Returns the sum over the rows of their curvature times the squared change of their score.</summary>
+    public double Measure(double[] change, double biasChange)
+    {
+        var (weights, bias) = Multiply(change, biasChange);
+        return Math.Max(0, Matrices.Dot(weights, change) + (bias * biasChange));
+    }
+
     /// <summary>Returns what to subtract from the weights and from the bias.</summary>
     /// <param name="rounds">The number of rounds in the sums.</param>
     public (double[] Weights, double Bias) Solve(
@@ -69,6 +148,9 @@ internal sealed class Curvature(
             step[i] *= length;
         return (step, (biasGradient - Matrices.Dot(sums, step)) / _total);
     }
+
+    private (double Total, double[] Sums, double[] Squares, double[] Pairs) GetSums() =>
+        (total, sums, squares, pairs);
 
     private static double[,] PriorOf(FeatureBlock block)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Updates.Codecs;
@@ -36,14 +37,29 @@ public class Newton(int maxExamples) : MeanStrategy(maxExamples)
 
     /// <summary>Creates the strategy that takes a job's steps.</summary>
     /// <param name="updates">The order of the tensors in the job's updates.</param>
-    public static Newton For(FederatedSpec spec, ModelPlan plan, UpdateLayout updates)
+    /// <param name="prior">What the job's start has learned, or null if only the job's examples count.</param>
+    public static Newton For(
+        FederatedSpec spec,
+        ModelPlan plan,
+        UpdateLayout updates,
+        NewtonPrior? prior = null,
+        AddedFeatures? added = null
+    )
     {
         var layout = new NewtonLayout(plan, VariantOf(spec)!.Value);
         var places = new TensorPlaces(updates);
         return layout.Variant is NewtonVariant.Plain
-            ? new NewtonStep(spec, layout, places)
+            ? new NewtonStep(spec, layout, places, prior, added ?? AddedFeatures.None)
             : new PrivateStep(spec, layout, places);
     }
+
+    /// <summary>
+    /// Returns the standard deviation of one example's gain in log loss or RMSE between two sets of weights, or null without a curvature.
+    /// </summary>
+    /// <param name="memory">The strategy's slot after the round of <paramref name="totals"/>.</param>
+    /// <param name="change">The difference of the weights, in the order of an update.</param>
+    public virtual double? FindDistance(double[] memory, RoundTotals totals, double[] change) =>
+        null;
 
     /// <inheritdoc/>
     public override void Apply(in StrategyWindow window) =>

@@ -41,6 +41,7 @@ public sealed class NewtonLayout
     /// <param name="plan">An additive model.</param>
     public NewtonLayout(ModelPlan plan, NewtonVariant variant)
     {
+        Inputs = plan.Inputs;
         Head = plan.Heads[0];
         Variant = variant;
         Features = plan.CombinerWidth;
@@ -77,6 +78,8 @@ public sealed class NewtonLayout
                 ];
         Tensors = [.. layer, .. extra.Where(tensor => tensor.Elements > 0)];
     }
+
+    public IReadOnlyList<InputPlan> Inputs { get; }
 
     public HeadPlan Head { get; }
 
