@@ -56,7 +56,9 @@ class Fleet:
     def run(self, month, old_apps):
         """Returns the ended job, and an old app."""
         name = f"{self.project}.{month}"
-        devices = [Device(self.silo.url, name, self.folder / f"{i}", enrolment_token=self.token) for i in range(DEVICES)]
+        devices = [
+            Device(self.silo.url, name, self.folder / f"{i}", enrolment_token=self.token) for i in range(DEVICES)
+        ]
         for index, device in enumerate(devices):
             rows = habits(index).drop(columns=NEW if index < old_apps else []).to_dict("records")
             device.examples, device.held_out_examples = rows[:150], rows[150:]
@@ -71,7 +73,7 @@ class Fleet:
 
     def loss(self, version, rows):
         client = orleansml.Client(self.silo.url, self.silo.key)
-        predicted = client.predict(f"{self.model}@{version}", rows.drop(columns="opened")).probability.to_numpy()
+        predicted = client.predict(f"{self.model}@{version}", rows.drop(columns="opened")).probability_True
         return -np.mean(np.log(np.where(rows.opened, predicted, 1 - predicted)))
 
 
