@@ -11,7 +11,7 @@ public sealed class ContinuedJobTests
     {
         var table = People(60, (row, _) => (double)row["x"] + (double)row["z"]);
         var champion = new TableJob(
-            table.Declare(["kind", "x"]).Replace(",\"c\"", ""),
+            table.Declare(["kind", "x", "age"]).Replace(",\"c\"", ""),
             table.People
         ).Model;
         var job = new TableJob(table.Declare(table.Inputs), table.People, champion);

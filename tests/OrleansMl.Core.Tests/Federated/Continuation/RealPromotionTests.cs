@@ -44,6 +44,7 @@ public sealed class RealPromotionTests(ITestOutputHelper output)
         (160, 120, 40, true),
     ];
 
+    /// <param name="tables">The margins were chosen on the design tables, and the final ones were set aside before.</param>
     [Theory(Explicit = true)]
     [InlineData("design")]
     [InlineData("final")]
