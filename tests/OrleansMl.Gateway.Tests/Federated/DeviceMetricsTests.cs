@@ -15,7 +15,10 @@ public sealed class DeviceMetricsTests(GatewayCluster cluster)
 
         await world.CheckInAsync(device.Token);
 
-        Assert.Equal([device.Device], world.Gateway.Services.GetRequiredService<WorldStepCounts>().Contacts);
+        Assert.Equal(
+            [device.Device],
+            world.Gateway.Services.GetRequiredService<WorldStepCounts>().Contacts
+        );
     }
 
     [Fact]
