@@ -1,3 +1,4 @@
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using static System.FormattableString;
@@ -76,6 +77,32 @@ public sealed record RuleComparison
     public bool IsLost(RetrainedTask task) =>
         IsClear(task, Losses.Rival, Losses.Served, LosingRatio);
 
+    /// <summary>Returns the defeat of a served model that is clearly worse, and was worse on the newest rows too; otherwise null.</summary>
+    public Defeat? FindDefeat(RetrainedTask task)
+    {
+        if (Losses.IsStillBehind && IsLost(task) && FindLosses(task) is var (model, rule))
+            return new(
+                ReplacementKind.Rule,
+                model,
+                rule,
+                Describe(task, "the served", "recent outcomes")!
+            );
+
+        // The application acts on the class, so better probabilities do not make up for more wrong ones.
+        if (!MinimizesErrors(task) || !Errors.IsStillBehind || !Errors.IsCostlier())
+            return null;
+
+        var (served, rival) = (Errors.Served / Errors.Weight, Errors.Rival / Errors.Weight);
+        return new(
+            ReplacementKind.Rule,
+            served,
+            rival,
+            Invariant(
+                $"the served class is wrong for {100 * served:0.0}% of the recent outcomes, against {100 * rival:0.0}% for the rule"
+            )
+        );
+    }
+
     /// <summary>Returns both sides' mean cost or metric; null if too few rows were scored.</summary>
     public (double Model, double Rule)? FindLosses(RetrainedTask task) =>
         Losses is { Rows: >= MinRows, Weight: > 0 }
@@ -101,6 +128,11 @@ public sealed record RuleComparison
     /// <summary>Names what is compared.</summary>
     public static string NameOf(RetrainedTask task) =>
         task.Costs is null ? MetricCatalog.WordsOf(new RaceLoss(task).Metric.Name) : "cost";
+
+    // A threshold or class weights accept more wrong classes on purpose.
+    private static bool MinimizesErrors(RetrainedTask task) =>
+        task.Config.Outputs[0]
+            is { Threshold: null, Loss.ClassWeights.Weighting: ClassWeighting.None };
 
     private static double ErrorOf(PredictedValue predicted, GroundTruth truth) =>
         predicted.Label == predicted.MatchClass(truth.AsText() ?? "") ? 0 : 1;

@@ -62,17 +62,7 @@ public sealed record RuleRace
 
     /// <summary>Returns the defeat by the rule, or null. The rule cannot replace a model whose callers do not send its prediction.</summary>
     public Defeat? FindDefeat(RetrainedTask task) =>
-        Lacking <= MaxLacking
-        && Scores.Losses.IsStillBehind
-        && Scores.IsLost(task)
-        && Scores.FindLosses(task) is var (model, rule)
-            ? new(
-                ReplacementKind.Rule,
-                model,
-                rule,
-                Scores.Describe(task, "the served", "recent outcomes")!
-            )
-            : null;
+        Lacking <= MaxLacking ? Scores.FindDefeat(task) : null;
 
     /// <summary>Says by how much the served model is ahead; null if too few outcomes were scored.</summary>
     public string? Describe(RetrainedTask task) =>

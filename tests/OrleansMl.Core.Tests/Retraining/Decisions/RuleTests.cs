@@ -74,6 +74,33 @@ public sealed class RuleTests
     }
 
     [Theory]
+    [InlineData(FakeLoop.Binary, true)]
+    [InlineData(Costly, false)]
+    [InlineData($"{FakeLoop.Binary}, threshold: {{ recall: 0.9 }}", false)]
+    [InlineData($"{FakeLoop.Binary}, loss: {{ class_weights: balanced }}", false)]
+    public void The_rule_replaces_a_model_with_clearly_more_wrong_classes_unless_those_are_intended(
+        string output,
+        bool replaces
+    )
+    {
+        var task = new FakeLoop(output).Cycle.Champion;
+
+        var comparison = Compare(
+            task,
+            isTrue => FakeLoop.Probability(isTrue ? 0.9 : 0.1) with { Label = "true" },
+            FakeLoop.Probability(0.2)
+        );
+
+        Assert.True(comparison.FindLead(task) > 0.5);
+        Assert.Equal(
+            replaces
+                ? "the served class is wrong for 80.0% of the recent outcomes, against 20.0% for the rule"
+                : null,
+            comparison.FindDefeat(task)?.Finding
+        );
+    }
+
+    [Theory]
     [InlineData(1, true)]
     [InlineData(10, false)]
     public void The_rule_replaces_a_model_only_if_its_callers_send_the_rules_prediction(
