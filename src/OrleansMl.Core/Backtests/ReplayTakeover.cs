@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Backtests;
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
@@ -64,35 +63,15 @@ internal sealed class ReplayTakeover(
     private ChallengeRows ScoreHeldOut(ReplayVersion version)
     {
         var rows = model.FindRows(version.Snapshot.Lineage.Dataset!.Value);
-        var scores = new ChallengeRows(version.Task, rows.Schema);
-        var judged = version.FindJudged(rows);
-
-        // The served model has learned the rows that its judged fit held out.
-        if (judged is null && version.Snapshot.Judged is not null)
-            return scores;
-
-        foreach (var range in rows.Shards.GetRanges().Reverse().TakeWhile(_ => !scores.IsComplete))
-        {
-            var position = range.Position;
-            foreach (var batch in shards.Read(range, rows.Schema))
-            {
-                var first = position;
-                position += batch.Rows;
-                var chosen = Array.FindAll(batch.RowsOf(null), row =>
-                    judged?.Contains(first + row) ?? batch.Splits[row] == DatasetSplits.Test
-                );
-                scores.Add(
-                    batch,
-                    judged is null || chosen.Length == 0
-                        ? version.Predict(batch, rows.Schema, chosen)
-                        : chosen.Zip(
-                            version.Task.Live.Evaluator.Decode(judged.Take(first, chosen).Outputs)
-                        )
-                );
-            }
-        }
-
-        return scores;
+        var heldOut = new HeldOutChallenge(version.Task, rows, version.FindJudged(rows));
+        foreach (
+            var batch in heldOut.ListRanges().SelectMany(range => shards.Read(range, rows.Schema))
+        )
+            heldOut.Add(
+                batch,
+                version.Predict(batch, rows.Schema, heldOut.SelectUnpredicted(batch))
+            );
+        return heldOut.Scores;
     }
 
     private ChallengeRows? ScoreLater(CycleVersion? previous, DatasetManifest rows)

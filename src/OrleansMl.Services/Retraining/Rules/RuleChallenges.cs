@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
@@ -117,44 +116,27 @@ internal sealed class RuleChallenges(
         if (await datasets.FindAsync(own.Name, own.Version, stop) is not { } rows)
             return new(task, []);
 
-        var scores = new ChallengeRows(task, rows.Schema);
-        var judged = await ComparedRowsReader.LoadJudgedAsync(
-            grains,
-            artifacts,
-            version,
+        var heldOut = new HeldOutChallenge(
+            task,
             rows,
-            stop
+            await ComparedRowsReader.LoadJudgedAsync(grains, artifacts, version, rows, stop)
         );
-
-        // The served model has learned the rows that its judged fit held out.
-        if (judged is null && version.Judged is not null)
-            return scores;
-
-        foreach (var range in rows.Shards.GetRanges().Reverse().TakeWhile(_ => !scores.IsComplete))
+        foreach (var range in heldOut.ListRanges())
         {
-            var position = range.Position;
             foreach (var batch in await datasets.ReadAsync(range, rows.Schema, stop))
-            {
-                var first = position;
-                position += batch.Rows;
-                int[] chosen =
-                [
-                    .. batch
-                        .RowsOf(null)
-                        .Where(row =>
-                            judged?.Contains(first + row) ?? batch.Splits[row] == DatasetSplits.Test
-                        ),
-                ];
-                scores.Add(
+                heldOut.Add(
                     batch,
-                    judged is null || chosen.Length == 0
-                        ? await scoring.PredictAsync(version, rows.Schema, batch, chosen, stop)
-                        : chosen.Zip(task.Live.Evaluator.Decode(judged.Take(first, chosen).Outputs))
+                    await scoring.PredictAsync(
+                        version,
+                        rows.Schema,
+                        batch,
+                        heldOut.SelectUnpredicted(batch),
+                        stop
+                    )
                 );
-            }
         }
 
-        return scores;
+        return heldOut.Scores;
     }
 
     private async Task<ChallengeRows?> ScoreLaterAsync(
