@@ -113,6 +113,14 @@ public sealed record BacktestDocument : IUsesResources
     [Key("Whether to calibrate the probabilities.", Unset = "the model's setting, or false")]
     public bool? Calibrate { get; init; }
 
+    [Key(
+        "Columns that are stored until a training uses them. With these, the model is trained from scratch whenever its rows have doubled. With a rule, all inputs are.",
+        Unset = "the model's setting, or none"
+    )]
+    [Count(0, 1_000)]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public IReadOnlyList<string>? CandidateInputs { get; init; }
+
     [Key("Feature views for the configuration that are not saved.", Unset = "none")]
     [Count(0, TrainingSetDocument.MaxViews)]
     public IReadOnlyList<BacktestView> Views { get; init; } = [];
@@ -155,6 +163,7 @@ public sealed record BacktestDocument : IUsesResources
             MinOutcomes = MinOutcomes ?? own?.MinOutcomes,
             Interval = Interval ?? own?.Interval,
             Calibrate = Calibrate ?? own?.Calibrate ?? false,
+            CandidateInputs = CandidateInputs ?? own?.CandidateInputs,
         };
         return RetrainingPolicyChecks.Problems(policy).FirstOrDefault() is { } problem
             ? throw new InvalidInputException(problem)

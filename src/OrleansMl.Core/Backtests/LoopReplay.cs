@@ -1,9 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Backtests;
+using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Retraining.Rules;
 using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
@@ -68,16 +70,11 @@ public sealed class LoopReplay : IDisposable
         _rule = job.Settings.Rule is { } column ? new(table, config, column) : null;
         ReportProgress();
 
-        var policy = _rule is null
-            ? job.Settings.Policy
-            : job.Settings.Policy with
-            {
-                HasRule = true,
-                CandidateInputs =
-                [
-                    .. _rule.Inputs.Where(input => input.Shape is []).Select(input => input.Name),
-                ],
-            };
+        var policy = job.Settings.Policy with
+        {
+            HasRule = _rule is not null,
+            CandidateInputs = ListCandidates(config, job.Settings.Policy),
+        };
         _trainer = new(job, engine, policy);
         (_first, var given) = TrainFirst(config, shards);
         _model = new(
@@ -159,6 +156,18 @@ public sealed class LoopReplay : IDisposable
         _retrained?.Dispose();
         _model.Dispose();
     }
+
+    // A model's settings may name columns that this table lacks, or that are no inputs of this replay.
+    private string[]? ListCandidates(TrainingConfig config, RetrainingPolicy policy) =>
+        _rule is null && policy.CandidateInputs is null
+            ? null
+            :
+            [
+                .. from column in _rule?.Inputs ?? RuleVersions.SelectInputs(config, _table.Schema)
+                where column.Shape is []
+                where _rule is not null || policy.CandidateInputs!.Contains(column.Name)
+                select column.Name,
+            ];
 
     private (FirstTable? Rows, ReplayVersion? Version) TrainFirst(
         TrainingConfig config,

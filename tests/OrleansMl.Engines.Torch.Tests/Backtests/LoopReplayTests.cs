@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Backtests;
+using OrleansMl.Core.Backtests;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
@@ -314,6 +315,32 @@ public sealed class LoopReplayTests : IDisposable
 
         Assert.Contains(message, error.Message);
         Assert.Empty(Directory.GetFileSystemEntries(_bench.Folder));
+    }
+
+    [Fact]
+    public void A_candidate_input_that_was_constant_at_first_is_learned_once_the_rows_have_doubled()
+    {
+        const int Doubled = 1_400;
+        var document = new BacktestDocument { CandidateInputs = ["x", "added", "absent"] };
+
+        var (_, rows) = _bench.Run(
+            Table().Number("added", Added).Number("y", Amount),
+            TenDays with
+            {
+                Start = TimeOf(30),
+                Policy = document.Override(own: null),
+            }
+        );
+
+        Assert.InRange(ErrorOf(rows.Where(row => row.Row < 1_200)), 1, 3);
+        Assert.InRange(ErrorOf(rows.Where(row => row.Row >= Doubled)), 0, 0.7);
+
+        double Added(int row) => row < 600 ? 0 : _noise[row];
+
+        double Amount(int row) => _x[row] + (1.5 * Added(row));
+
+        double ErrorOf(IEnumerable<ReplayedRow> served) =>
+            Math.Sqrt(served.Average(row => Math.Pow(row.Served - Amount(row.Row), 2)));
     }
 
     private static double[] Draw(int seed)

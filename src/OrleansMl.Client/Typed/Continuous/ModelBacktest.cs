@@ -107,7 +107,13 @@ internal sealed class ModelBacktest<TRow, TLabel>(
                 ("default_outcome", policy.DefaultOutcome),
                 ("min_outcomes", policy.MinOutcomes),
                 ("interval", policy.Interval),
-                ("calibrate", policy.Calibrate)
+                ("calibrate", policy.Calibrate),
+                (
+                    "candidate_inputs",
+                    new JsonArray([
+                        .. policy.CandidateInputs!.Select(name => JsonValue.Create(name)),
+                    ])
+                )
             )!
             .ToJsonString();
 
