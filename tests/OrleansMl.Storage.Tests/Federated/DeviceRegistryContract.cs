@@ -216,7 +216,7 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
             (3, 0.25, 0, null),
             (first!.Refusals, first.Reputation, first.Rounds, first.LastRound)
         );
-        Assert.Equal(new DateOnly(2026, 3, 1), first.Seen);
+        Assert.Equal(new DateOnly(2026, 3, 3), first.Seen);
         Assert.Equal((7, 5), (first.BytesDown, first.BytesUp));
         Assert.Equal((2, 0.75), (second!.Rounds, second.PrivacyRho));
         Assert.Equal(

@@ -27,7 +27,8 @@ internal class Connection(
 
     suspend fun rejoin(): Long = register(rejoin = true).getLong("device").also { folder.rejoin() }
 
-    suspend fun forget(): String? = call("POST", "forget", JSON, jsonOf().toUtf8()).read { it.opt("warning") as? String }
+    suspend fun forget(): String? =
+        call("POST", "forget", JSON, jsonOf().toUtf8()).read { it.opt("warning") as? String }
 
     suspend fun job(name: String): JobState = call("GET", "jobs/${escape(name)}/model").read { JobState(name, it) }
 
