@@ -151,4 +151,5 @@ def test_idle_devices_wait_for_idle_seconds_with_jitter(silo):
 
     waits = {silo.http("GET", ROUTE, key=token)[1]["retryAfterSeconds"] for _ in range(5)}
 
-    assert len(waits) == 5 and min(waits) >= 30 and max(waits) <= 90
+    # The tests' silo has an IdleSeconds of 1.
+    assert len(waits) == 5 and min(waits) >= 0.5 and max(waits) <= 1.5
