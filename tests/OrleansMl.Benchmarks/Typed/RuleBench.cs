@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Client.Typed;
+using OrleansMl.Contracts.Serving.Retraining;
 
 namespace OrleansMl.Benchmarks.Typed;
 
@@ -165,6 +166,11 @@ internal static class RuleBench
                         predictor.ReportOutcomeByKeyAsync(row.Id, row.Label, cancellationToken)
                     )
                 );
+
+            // A real week has daily cycles. Without one, the losses would mostly show how long ago enough outcomes last started a cycle.
+            await app.Get<IGrainFactory>()
+                .GetGrain<IModelRetrainingGrain>(model)
+                .RunAsync(new(), cancellationToken);
             await weekend;
 
             var status = await app.AwaitCycleAsync(model, cancellationToken);

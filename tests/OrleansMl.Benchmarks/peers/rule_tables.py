@@ -1,6 +1,7 @@
 """Prints a table of Rdatasets as JSON: its rows in the order of time, each with the answer of a business's rule of thumb.
 
-Usage: rule_tables.py FILE, which is hotel_rates.csv (modeldata), nycflights.csv, ames.csv or email.csv (openintro).
+Usage: rule_tables.py FILE, which is hotel_rates.csv or Chicago.csv (modeldata), nycflights.csv, ames.csv or email.csv (openintro), or
+Computers.csv (Ecdat).
 """
 
 import json
@@ -50,9 +51,25 @@ def email(table: pd.DataFrame) -> pd.DataFrame:
     return describe(time, table.spam == 1, table.winner == "yes", table[numbers], table[["winner", "number"]])
 
 
-TABLES: dict[str, Callable[[pd.DataFrame], pd.DataFrame]] = {each.__name__: each for each in (hotel_rates, nycflights, ames, email)}
+def chicago(table: pd.DataFrame) -> pd.DataFrame:
+    """A station has as many riders as two weeks ago."""
+    numbers = ["Clark_Lake", "Austin", "Quincy_Wells", "Belmont", "temp", "percip", "weather_snow", "Cubs_Home"]
+    return describe(pd.to_datetime(table.date), table.ridership, table.Clark_Lake, table[numbers], table[[]])
+
+
+def computers(table: pd.DataFrame) -> pd.DataFrame:
+    """A computer costs $1,500 and $80 per megabyte of memory."""
+    numbers, texts = table[["speed", "hd", "ram", "screen", "ads"]], table[["cd", "multi", "premium"]]
+    months = table.trend - 1
+    time = pd.to_datetime(pd.DataFrame({"year": 1993 + months // 12, "month": 1 + months % 12, "day": 1}))
+    return describe(time, table.price.astype(float), 1500.0 + 80 * table.ram, numbers, texts)
+
+
+TABLES: dict[str, Callable[[pd.DataFrame], pd.DataFrame]] = {
+    each.__name__: each for each in (hotel_rates, nycflights, ames, email, chicago, computers)
+}
 
 if __name__ == "__main__":
     file = Path(sys.argv[1])
-    described = TABLES[file.stem](pd.read_csv(file))
+    described = TABLES[file.stem.lower()](pd.read_csv(file))
     print(json.dumps({"rows": json.loads(described.to_json(orient="records", date_format="iso"))}))
