@@ -11,10 +11,11 @@ internal static class StatisticsSimulation
     /// <exception cref="Contracts.InvalidInputException">The source lacks one of the columns.</exception>
     public static SimulationModel Prepare(SimulationSource source, DeviceMeasurement measurement)
     {
-        var columns = measurement.Columns!.ToDictionary(
-            column => column,
-            column => source.IndexOf(column.Name)
-        );
+        // A number is listed once per range, and no example has the column of the indicators.
+        var columns = measurement
+            .Columns!.SkipLast(measurement.Indicators > 0 ? 1 : 0)
+            .DistinctBy(column => column.Name)
+            .ToDictionary(column => column, column => source.IndexOf(column.Name));
 
         // A partition by class needs the classes in the order that the model will have.
         var target = columns.FirstOrDefault(column => column.Value == source.Inputs).Key;

@@ -115,11 +115,12 @@ def test_a_linear_version_learns_a_rare_class_from_a_long_tail_as_well_as_featur
 
 
 def test_generous_ranges_cost_no_accuracy_and_an_input_can_be_omitted(silo):
-    subject = Subject(silo, amounts("spent", lambda logs, random: 10 * logs + random.normal(size=len(logs))))
+    table = amounts("spent", lambda logs, random: 10 * logs + random.normal(size=len(logs)))
+    rows = table.rows.assign(tip=np.where(table.rows.index % 3 == 0, 1.0, np.nan))
+    subject = Subject(silo, pick("spent", rows, rows.user, rows.y, "amount tip"))
     model = declare(subject.table)
     for feature in (*model["input_features"], *model["output_features"]):
         feature |= {"min": -1e6, "max": 1e6}
-    model["input_features"].append({"name": "tip", "type": "number", "min": 0, "max": 9})
 
     # An RMSE of 1.26, where a constant has 10.
     assert subject.federated(5, seed=1, model=model) > 0.984
