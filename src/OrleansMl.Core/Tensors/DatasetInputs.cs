@@ -48,6 +48,9 @@ public sealed class DatasetInputs
     /// <summary>How columns were matched to an imported model's inputs; null: all by their exact names.</summary>
     public string? Note { get; private init; }
 
+    /// <summary>The model's own signature, if the table lacks inputs that were added to it; otherwise null.</summary>
+    private ModelSignature? Complete { get; init; }
+
     /// <summary>Finds each input's column.</summary>
     /// <exception cref="InvalidInputException">A column is missing or incompatible with its input; the message names both.</exception>
     public static DatasetInputs Of(ModelSignature signature, IReadOnlyList<DatasetColumn> schema) =>
@@ -61,7 +64,8 @@ public sealed class DatasetInputs
     )
     {
         ArgumentNullException.ThrowIfNull(model);
-        var (matched, note) = ImportedColumns.Match(model, table);
+        var present = WithoutAbsent(model, table.Schema);
+        var (matched, note) = ImportedColumns.Match(present ?? model, table);
         var signature = PackedInputs.Expand(matched);
         var schema = table.Schema;
         var inputs = ModelInputs.Of(signature);
@@ -87,8 +91,40 @@ public sealed class DatasetInputs
                     $"The model's input '{input.Name}' expects {(input.Kind is ColumnKind.Date ? "dates with " : "")}the datatype {input.Datatype} and the shape [{string.Join(", ", input.Shape)}], but column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to that type and shape.{AdviceFor(input, column)}"
                 );
         }
-        return new DatasetInputs(matched, columns) { Note = note };
+        return new DatasetInputs(matched, columns)
+        {
+            Note = note,
+            Complete = present is null ? null : model,
+        };
     }
+
+    /// <summary>Returns the signature without the added inputs that a table lacks, or null if it lacks none. Older callers never send them.</summary>
+    private static ModelSignature? WithoutAbsent(
+        ModelSignature model,
+        IReadOnlyList<DatasetColumn> schema
+    )
+    {
+        List<TensorSignature> present =
+        [
+            .. model.Inputs.Where(input =>
+                !input.IsAdded
+                || schema.Any(column => column.Name == input.Name || column.Name == input.Column)
+            ),
+        ];
+        return present.Count == model.Inputs.Count ? null : model with { Inputs = present };
+    }
+
+    private IReadOnlyList<InferenceTensor> AddAbsent(IReadOnlyList<InferenceTensor> tensors) =>
+        Complete is null
+            ? tensors
+            :
+            [
+                .. OmittedInputs
+                    .Fill(Complete, new() { Inputs = tensors })
+                    .Inputs.OrderBy(tensor =>
+                        Complete.Inputs.TakeWhile(input => input.Name != tensor.Name).Count()
+                    ),
+            ];
 
     /// <summary>Splits rows into the parts for one call of the model each, with one shape per tensor column and a bounded size of image files per part.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
@@ -176,7 +212,7 @@ public sealed class DatasetInputs
             tensors[i] = _columns[i]
                 .Read(columns[i], rows, rejected, unseen, imputes ? imputed : null, images);
         if (rejected.Count == 0)
-            return new InputRows(rows, PackedInputs.Pack(_signature, tensors), [], unseen)
+            return new InputRows(rows, AddAbsent(PackedInputs.Pack(_signature, tensors)), [], unseen)
             {
                 // Several inputs may read one column.
                 Imputed = [.. imputed.DistinctBy(cell => (cell.Row, cell.Column))],

@@ -73,7 +73,8 @@ public static class ConditionMetrics
         var known = classCounts.SelectMany(count =>
             MeasuredEvaluation.NamesOf(
                 new() { Output = "", Classes = [.. Enumerable.Repeat("", count)] },
-                hasGains
+                hasGains,
+                TableFeatures.Grows(spec.Model)
             )
         );
         Check(spec, [.. known.Distinct()], split: "test");
