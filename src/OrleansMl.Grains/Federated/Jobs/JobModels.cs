@@ -83,7 +83,7 @@ internal static class JobModels
             notes.Add(shortage);
 
         if (
-            state.Round is { } round
+            state.Round is { Group: null } round
             && round.Quorum < state.Spec!.Cohort.Quorum
             && state.Spec.HasDefaultQuorum
         )
