@@ -64,6 +64,7 @@ public sealed record Cycle(
         Moves.FirstOrDefault() is { From: not null } move
         // An application without rows registers its rule again when its class or its options change.
         && !(Champion.IsRule && move.To > move.From)
+        && !FollowsDeployment(move)
         && !(
             move.By.StartsWith("flow/", StringComparison.Ordinal)
             || (
@@ -77,4 +78,11 @@ public sealed record Cycle(
     /// <summary>Why nothing is promoted automatically, or null.</summary>
     public string? Suspension =>
         new ServingGate(Snapshot).FindSuspension(PromotionPolicy.ChampionAlias);
+
+    // Whoever returns to the columns of an application's earlier class has rolled its deployment back, and has judged no model.
+    private bool FollowsDeployment(AliasChange move) =>
+        Snapshot.RowClasses is not null
+        && move.To < move.From
+        && State.Schema.Past is [.., var left]
+        && move.From <= left.Through;
 }

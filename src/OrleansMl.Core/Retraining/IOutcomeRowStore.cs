@@ -78,6 +78,16 @@ public interface IOutcomeRowStore
         CancellationToken cancellationToken
     );
 
+    /// <summary>Like <see cref="CompleteAsync"/>, for the rows of a label that the model does not predict now.</summary>
+    Task SetAsideAsync(
+        string model,
+        IReadOnlyList<OutcomeRow> rows,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Lets cycles claim the rows again that were set aside, and have not expired.</summary>
+    Task ReopenAsync(string model, CancellationToken cancellationToken);
+
     /// <summary>Deletes the predictions from before a time that have no outcome.</summary>
     Task ForgetUnreportedAsync(
         string model,

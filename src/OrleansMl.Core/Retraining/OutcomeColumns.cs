@@ -127,7 +127,7 @@ public static class OutcomeColumns
     public static int IndexOf(IReadOnlyList<DatasetColumn> schema, string name) =>
         schema.ToList().FindIndex(column => column.Name == name);
 
-    private static bool IsScalar(DatasetColumn column) =>
+    internal static bool IsScalar(DatasetColumn column) =>
         column.Kind
             is ColumnKind.Number
                 or ColumnKind.Integer

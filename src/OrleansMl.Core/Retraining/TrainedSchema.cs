@@ -21,6 +21,9 @@ public sealed record TrainedSchema
     /// <summary>The columns of earlier trainings, oldest first.</summary>
     public IReadOnlyList<PastColumns> Past { get; init; } = [];
 
+    /// <summary>The earlier labels that have outcomes, oldest first.</summary>
+    public IReadOnlyList<RetiredLabel> Retired { get; init; } = [];
+
     /// <summary>The first name of each column that was renamed.</summary>
     public IReadOnlyDictionary<string, string> Renamed { get; init; } =
         new Dictionary<string, string>();
@@ -70,6 +73,15 @@ public sealed record TrainedSchema
     /// <summary>Checks whether a dataset that was begun for this schema has a champion's label.</summary>
     public bool HasLabelOf(RetrainedTask champion) => Label is null || Label == champion.Label;
 
+    /// <summary>Returns the schema with the last dataset version of its label. A repeated call changes nothing.</summary>
+    public TrainedSchema Retire(int dataset) =>
+        Label is null || Retired.Any(each => each.Label == Label)
+            ? this
+            : this with
+            {
+                Retired = [.. Retired.TakeLast(MaxPast - 1), new(Label, Version, dataset)],
+            };
+
     /// <summary>Returns the schema after another training, or after a rollback to one.</summary>
     /// <param name="latest">The model's latest version.</param>
     public TrainedSchema Follow(RetrainedTask task, int latest)
@@ -81,6 +93,7 @@ public sealed record TrainedSchema
             Version = version,
             Columns = [.. task.Columns],
             Renamed = Renamed,
+            Retired = [.. Retired.Where(each => each.Label != task.Label)],
             Past =
                 Columns is [] || Columns.SequenceEqual(task.Columns)
                     ? Past

@@ -290,8 +290,14 @@ internal sealed class RegistrationPlanner(
         var isCopy = served is not null && IsSameBundle(served, registration);
         if (isCopy && decision is null)
             decision = DecideReconnection(served!, registration);
-        if (served is not null && !isCopy)
-            decision ??= DecideDeployment(served, registration);
+        if (served is not null && !isCopy && decision is null)
+        {
+            decision = DecideDeployment(served, registration);
+
+            // An application's predictors select their version by class, so other inputs break none of them.
+            if (decision is not null && served.RowClass is not null)
+                signatures[served.Id.Version] = registration.Signature;
+        }
 
         var succession = ModelSuccession.Decide(
             model,

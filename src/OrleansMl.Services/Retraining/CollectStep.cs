@@ -82,7 +82,15 @@ internal sealed class CollectStep(
                 await erased.DropAsync(cycle.Model, [.. outcomes.Select(maturity.Weigh)], stop),
                 stop
             );
-            total = total with { OfOtherLabels = total.OfOtherLabels + sorted.OfOtherLabels };
+            if (sorted.OfOtherLabels is [_, ..] others)
+            {
+                await store.SetAsideAsync(cycle.Model, others, stop);
+                total = total with
+                {
+                    OfOtherLabels =
+                        total.OfOtherLabels + others.Count(row => row.Truth is not null),
+                };
+            }
 
             // These come first, so that an update can learn the others alone.
             if (sorted.Earlier.Count > 0)

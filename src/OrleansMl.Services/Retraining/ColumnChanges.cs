@@ -15,6 +15,7 @@ internal sealed class ColumnChanges(
     IGrainFactory grains,
     Cycles cycles,
     OutcomeDatasets datasets,
+    IOutcomeRowStore store,
     BlockingRowReader reader
 )
 {
@@ -65,6 +66,8 @@ internal sealed class ColumnChanges(
             schema.Identify(schema.Label ?? training.Label) == label
             && rows?.Schema.Any(column => schema.Identify(column.Name) == label) is not false;
         await ConvertHeldAsync(cycle, table, keepsLabel, stop);
+        if (!keepsLabel)
+            await store.ReopenAsync(cycle.Model, stop);
         if (rows is null)
             return new(cycle, rows, Kept: null, keepsLabel);
         if (keepsLabel)
@@ -73,7 +76,18 @@ internal sealed class ColumnChanges(
             return new(cycle, rows, rows, keepsLabel);
         }
 
-        return new(cycle, rows, await FindEarlierRowsAsync(cycle, stop), keepsLabel);
+        if (OutcomeColumns.CountOutcomes(rows) > 0)
+            cycle = await cycles.ChangeAsync(
+                cycle,
+                state => state with { Schema = state.Schema.Retire(rows.Id.Version) },
+                stop
+            );
+
+        var earlier = schema.Retired.FirstOrDefault(each => each.Label == training.Label)
+            is { } returning
+            ? await datasets.FindAsync(cycle.Dataset, returning.Dataset, stop)
+            : null;
+        return new(cycle, rows, earlier, keepsLabel);
     }
 
     /// <summary>Returns a table's values of some columns for some keys.</summary>
@@ -116,25 +130,6 @@ internal sealed class ColumnChanges(
         IReadOnlyList<DatasetColumn> columns,
         CancellationToken stop
     ) => reader.Read(rows, [.. columns.Select(column => column.Name)], stop);
-
-    /// <summary>Returns the last version of the dataset that a cycle has learned for the champion's label, as before a rollback; or null.</summary>
-    private async Task<DatasetManifest?> FindEarlierRowsAsync(Cycle cycle, CancellationToken stop)
-    {
-        var model = grains.GetGrain<IModelGrain>(cycle.Model);
-        foreach (var own in cycle.State.Versions.OrderByDescending(each => each.Dataset))
-        {
-            if (
-                await model.GetVersionAsync(own.Version, stop) is { } version
-                && RetrainedTask.CanUpdate(version)
-                && RetrainedTask.Of(version).Label == cycle.Champion.Label
-                && await datasets.FindAsync(cycle.Dataset, own.Dataset, stop) is { } rows
-                && NamesOf(rows).Contains(cycle.Champion.Label)
-            )
-                return rows;
-        }
-
-        return null;
-    }
 
     // They are stored before the rows are renamed, which could not show them again.
     private async Task<Cycle> FindRenamesAsync(

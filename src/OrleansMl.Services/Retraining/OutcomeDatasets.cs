@@ -217,7 +217,13 @@ internal sealed class OutcomeDatasets(
     }
 
     /// <summary>Deletes the old versions that no model version needs. The latest has all their rows, or has replaced them.</summary>
-    public async Task PruneAsync(string name, string model, CancellationToken cancellationToken)
+    /// <param name="needed">Further versions that stay.</param>
+    public async Task PruneAsync(
+        string name,
+        string model,
+        IEnumerable<int> needed,
+        CancellationToken cancellationToken
+    )
     {
         var grain = grains.GetGrain<IDatasetGrain>(name);
         // A model that learns from a topic reserves no names, so the dataset may be a user's.
@@ -227,7 +233,10 @@ internal sealed class OutcomeDatasets(
         )
             await DatasetVersionPruner.DeleteAsync(
                 grain,
-                dataset,
+                dataset with
+                {
+                    Versions = [.. dataset.Versions.Except(needed)],
+                },
                 name == RetrainingNames.OpenDataset(model) ? 1 : KeptVersions,
                 cancellationToken
             );

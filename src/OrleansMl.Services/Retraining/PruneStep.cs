@@ -98,7 +98,14 @@ internal sealed class PruneStep(
             stop
         );
         foreach (var dataset in RetrainingNames.Datasets(model.Name))
-            await datasets.PruneAsync(dataset, model.Name, stop);
+            await datasets.PruneAsync(
+                dataset,
+                model.Name,
+                dataset == RetrainingNames.Dataset(model.Name)
+                    ? known.Schema.Retired.Select(each => each.Dataset)
+                    : [],
+                stop
+            );
         return Describe(new { deleted }, []);
     }
 

@@ -193,6 +193,31 @@ internal sealed class SqlOutcomeRowStore(Database database, TimeProvider time) :
         string model,
         IReadOnlyList<OutcomeRow> rows,
         CancellationToken cancellationToken
+    ) => CollectAsync(model, rows, keepsClaims: true, cancellationToken);
+
+    // No other collected outcome is without a claim.
+    public Task SetAsideAsync(
+        string model,
+        IReadOnlyList<OutcomeRow> rows,
+        CancellationToken cancellationToken
+    ) => CollectAsync(model, rows, keepsClaims: false, cancellationToken);
+
+    // A dataset may have such a row from before its correction, so it counts as claimed before.
+    public Task ReopenAsync(string model, CancellationToken cancellationToken) =>
+        PredictionSession.ChangeAllAsync(
+            database,
+            "reopen outcomes",
+            model,
+            new(RowKind.SetAside),
+            row => row.State = row.State with { Stage = RowStage.Pending, Claims = 1 },
+            cancellationToken
+        );
+
+    private Task<bool> CollectAsync(
+        string model,
+        IReadOnlyList<OutcomeRow> rows,
+        bool keepsClaims,
+        CancellationToken cancellationToken
     ) =>
         PredictionSession.ChangeAsync(
             database,
@@ -204,7 +229,11 @@ internal sealed class SqlOutcomeRowStore(Database database, TimeProvider time) :
                     rows.Select(row => (row.Prediction.Id, row.Prediction.Row))
                 );
                 foreach (var row in found.Values.Where(row => row.State.Stage is RowStage.Claimed))
-                    row.State = row.State with { Stage = RowStage.Collected };
+                    row.State = row.State with
+                    {
+                        Stage = RowStage.Collected,
+                        Claims = keepsClaims ? row.State.Claims : 0,
+                    };
                 return true;
             },
             cancellationToken

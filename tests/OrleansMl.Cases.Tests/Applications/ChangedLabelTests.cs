@@ -18,6 +18,7 @@ public sealed class ChangedLabelTests(CasesSilo silo) : DeploymentTest(silo)
         await old.ServeAsync(Parcels[400..460]);
         var learned = (await old.Model.RetrainAsync(Cancel)).Champion!.Value;
         await old.PredictAsync(Parcels[460..480]);
+        var before = await old.Model.GetReportAsync(DateTimeOffset.UnixEpoch, null, Cancel);
 
         var next = await DeployAsync(
             Grains,
@@ -46,6 +47,10 @@ public sealed class ChangedLabelTests(CasesSilo silo) : DeploymentTest(silo)
         Assert.Equal((61, 0), (status.MismatchedOutcomes, status.HeldRows));
         await AssertLabelsAsync(Name, "VeryLate", Parcels[480..520], parcel => parcel.VeryLate);
 
+        var after = await next.Model.GetReportAsync(DateTimeOffset.UnixEpoch, null, Cancel);
+        Assert.Equal((100, 60, before.Loss), (after.Outcomes, after.Scored, after.Loss));
+        AssertMentions("the label 'Late', without 40 outcomes of other labels", [after.Verdict]);
+
         await next.PredictAsync(Parcels[520..540]);
         await Api.Models.MoveAliasAsync(Name, "champion", learned, cancellationToken: Cancel);
         Assert.Equal(0, await old.ReportAsync(Parcels[520..530]));
@@ -55,7 +60,7 @@ public sealed class ChangedLabelTests(CasesSilo silo) : DeploymentTest(silo)
         await AssertLabelsAsync(
             Name,
             "Late",
-            [.. Parcels[400..460], .. Parcels[540..560]],
+            [.. Parcels[400..490], .. Parcels[540..560]],
             parcel => parcel.Late
         );
     }
@@ -89,6 +94,17 @@ public sealed class ChangedLabelTests(CasesSilo silo) : DeploymentTest(silo)
         Assert.Equal(20, await next.ReportAsync(Parcels[460..480]));
         await next.Model.RetrainAsync(Cancel);
         await AssertLabelsAsync(Name, "Late_v2", Parcels[460..480], parcel => parcel.VeryLate);
+
+        // Later cycles prune the dataset, but not the last version of the earlier label.
+        foreach (var some in Parcels[500..514].Chunk(2))
+        {
+            await next.ServeAsync(some);
+            await next.Model.RetrainAsync(Cancel);
+        }
+        Assert.Equal(
+            74,
+            (await next.Model.GetReportAsync(DateTimeOffset.UnixEpoch, null, Cancel)).Outcomes
+        );
 
         // A predictor that declares no version follows the champion.
         Assert.InRange(await MeanAsync(restarted.Model), 0.4, 0.6);

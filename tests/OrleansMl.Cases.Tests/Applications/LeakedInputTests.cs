@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Cases.Tests.Typed;
 using OrleansMl.Client.Typed;
+using OrleansMl.Contracts.Erasure;
 
 namespace OrleansMl.Cases.Tests.Applications;
 
@@ -38,6 +39,44 @@ public sealed class LeakedInputTests(CasesSilo silo) : TypedTest(silo)
         );
         AssertMentions("'Refund' is left out", model.Notes);
         Assert.InRange((await model.PredictAsync(expensive, Cancel)).ProbabilityOf(true), 0.7, 1);
+    }
+
+    [Fact]
+    public async Task An_erasure_replaces_the_first_version_without_its_leaked_input()
+    {
+        const string Name = "leak-erased";
+        var loans = Draw(600, (i, random) =>
+        {
+            var total = random.Next(10, 500);
+            var isBad = random.NextDouble() < (total > 400 ? 0.95 : 0.05);
+            return new Loan($"debtor{i % 40}", total, isBad ? 0.1m * total : 0, isBad);
+        });
+        using var app = await StartAppAsync(Grains, services =>
+            services.AddModel(Name, loan => loan.IsBad, _ => loans)
+        );
+        var model = app.Services.GetRequiredService<IPredictor<Loan, bool>>();
+        await model.WaitUntilReadyAsync(Cancel);
+
+        ErasureReceipt? receipt = null;
+        while (receipt?.FinishedAt is null)
+            receipt = await Http.EraseAsync(
+                (Loan loan) => loan.Debtor,
+                "debtor7",
+                new()
+                {
+                    Id = receipt?.Id,
+                    Retrain = true,
+                    DeleteModels = true,
+                },
+                Cancel
+            );
+
+        Assert.False((await Api.Models.GetAsync(Name, Cancel)).HasVersion(1));
+        Assert.InRange(
+            (await model.PredictAsync(new("new", 480, Fee: 0), Cancel)).ProbabilityOf(true),
+            0.7,
+            1
+        );
     }
 
     [Fact]
@@ -79,6 +118,8 @@ public sealed class LeakedInputTests(CasesSilo silo) : TypedTest(silo)
     }
 
     private sealed record Order(int Total, decimal Refund, bool Returned = false);
+
+    private sealed record Loan(string Debtor, int Total, decimal Fee, bool IsBad = false);
 
     private sealed record Trip(int Number, int Km, double Fee, double Minutes = 0);
 }

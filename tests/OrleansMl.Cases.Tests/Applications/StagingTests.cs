@@ -37,6 +37,36 @@ public sealed class StagingTests(CasesSilo silo) : TypedTest(silo)
         await ServeWithFewRowsAsync("shipped-few", bundle);
     }
 
+    [Fact]
+    public async Task An_import_takes_over_from_a_rule_although_it_requires_an_input_that_the_rule_does_not()
+    {
+        var tickets = Draw(300, (i, random) =>
+            new Ticket(i % 2 == 0 ? "mail" : "phone", random.Next(9), i % 2 == 0)
+        );
+        using var staging = await StartAppAsync(Http, services =>
+            services.AddModel("staged-tickets", ticket => ticket.IsLate, _ => tickets)
+        );
+        await TicketsOf(staging).WaitUntilReadyAsync(Cancel);
+        var bundle = Scratch("staged-tickets.omlbundle");
+        await Api.Bundles.ExportAsync("staged-tickets", "champion", bundle, Cancel);
+        using var production = await StartAppAsync(Http, services =>
+            services.AddModel(
+                "shipped-tickets",
+                (Ticket ticket) => ticket.IsLate,
+                new() { Rule = _ => false }
+            )
+        );
+        await TicketsOf(production).WaitUntilReadyAsync(Cancel);
+
+        await Api.Bundles.ImportAsync("shipped-tickets", bundle, cancellationToken: Cancel);
+
+        Assert.Equal(2, (await TicketsOf(production).RetrainAsync(Cancel)).Champion);
+        Assert.True((await TicketsOf(production).PredictAsync(tickets[0], Cancel)).Value);
+
+        static IPredictor<Ticket, bool> TicketsOf(IHost app) =>
+            app.Services.GetRequiredService<IPredictor<Ticket, bool>>();
+    }
+
     private static IPredictor<Order, double?> PredictorOf(IHost app) =>
         app.Services.GetRequiredService<IPredictor<Order, double?>>();
 
@@ -164,6 +194,8 @@ public sealed class StagingTests(CasesSilo silo) : TypedTest(silo)
         );
         await app.StopAsync(Cancel);
     }
+
+    private sealed record Ticket(string Channel, int Words, bool IsLate);
 
     private sealed record Order(
         int Number,

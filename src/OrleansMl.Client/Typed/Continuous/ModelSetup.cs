@@ -131,7 +131,7 @@ internal sealed partial class ModelSetup<TRow, TLabel>(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Continuous training of model {Model} belongs to a later class, so this class's version {Version} is not updated. If this class is to stay, give that version the alias 'champion' and restart"
+        "Continuous training of model {Model} belongs to a later class, so this class's version {Version} is not updated. If this class is to stay, run 'oml model alias {Model} champion {Version} --resume' and restart"
     )]
     private static partial void LogEarlierClass(ILogger logger, string model, int version);
 }

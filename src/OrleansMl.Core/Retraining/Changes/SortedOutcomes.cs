@@ -14,6 +14,7 @@ public sealed class SortedOutcomes
     };
 
     private readonly List<OutcomeRow> _earlier = [];
+    private readonly List<OutcomeRow> _ofOtherLabels = [];
 
     /// <param name="columns">The names of the dataset's columns.</param>
     public SortedOutcomes(
@@ -39,7 +40,7 @@ public sealed class SortedOutcomes
         {
             if (!lacking.TryGetValue(row.Prediction.Version, out var inputs))
             {
-                OfOtherLabels += row.Truth is null ? 0 : 1;
+                _ofOtherLabels.Add(row);
                 continue;
             }
 
@@ -64,8 +65,8 @@ public sealed class SortedOutcomes
     /// <summary>The inputs that the versions of <see cref="Earlier"/> lack.</summary>
     public IReadOnlyList<string> Lacking { get; }
 
-    /// <summary>How many outcomes are about another label. They become no rows.</summary>
-    public int OfOtherLabels { get; }
+    /// <summary>Those that are about another label. They become rows only if the model returns to it.</summary>
+    public IReadOnlyList<OutcomeRow> OfOtherLabels => _ofOtherLabels;
 
     /// <summary>Fills in the lacking inputs that a table has. Returns how many rows with an outcome still lack one.</summary>
     public int Complete(TableCells table)

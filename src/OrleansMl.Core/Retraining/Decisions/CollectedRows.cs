@@ -17,7 +17,7 @@ public sealed record CollectedRows(
             Added > 0 ? $"Added {Plurals.Count(Added, "row")}." : null,
             Corrected > 0 ? $"Corrected {Plurals.Count(Corrected, "row")}." : null,
             OfOtherLabels > 0
-                ? $"Left out {Plurals.Count(OfOtherLabels, "outcome")} of another label."
+                ? $"Set aside {Plurals.Count(OfOtherLabels, "outcome")} of another label. If that label is to stay, make its version the champion, with --resume."
                 : null,
             LeftOut > 0
                 ? $"Left out {Plurals.Count(LeftOut, "prediction")} that no report could reach."

@@ -37,7 +37,7 @@ public sealed class InputSample
                     inputs.Except([.. config.TrustInputs, time, table.Splits.Group]),
                     column => column.Name
                 )
-                .Where(column => column.Feature is null && IsScalar(column)),
+                .Where(column => column.Feature is null && OutcomeColumns.IsScalar(column)),
         ];
         List<DatasetColumn> columns =
         [
@@ -81,14 +81,6 @@ public sealed class InputSample
     internal bool HasClasses { get; }
 
     internal IReadOnlyList<InputValues> Inputs { get; }
-
-    internal static bool IsScalar(DatasetColumn column) =>
-        column.Kind
-            is ColumnKind.Number
-                or ColumnKind.Integer
-                or ColumnKind.Boolean
-                or ColumnKind.Text
-                or ColumnKind.Date;
 
     private List<double[]> Read(
         List<DatasetColumn> columns,

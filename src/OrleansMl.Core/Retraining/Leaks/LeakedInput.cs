@@ -62,7 +62,7 @@ public sealed record LeakedInput(string Column, string Evidence)
                 }
             || table.Policy is not null
             || !table.Schema.Any(column =>
-                column.Name == output.Column && InputSample.IsScalar(column)
+                column.Name == output.Column && OutcomeColumns.IsScalar(column)
             )
         )
             return [];

@@ -7,7 +7,7 @@ using OrleansMl.Core.Retraining.Races;
 namespace OrleansMl.Core.Retraining.Reporting;
 
 /// <summary>Counts and scores the rows of a model's datasets that were predicted in a period.</summary>
-/// <param name="label">The column that the model predicts now.</param>
+/// <param name="label">The column of the rows' label.</param>
 public sealed class PeriodOutcomes(DateTimeOffset since, DateTimeOffset until, string label)
 {
     private static readonly Contender[] Contenders = Enum.GetValues<Contender>();
@@ -19,7 +19,9 @@ public sealed class PeriodOutcomes(DateTimeOffset since, DateTimeOffset until, s
     // Predictions have whole milliseconds, so one that follows the period's beginning can seem to precede it.
     private readonly long _from = since.ToUnixTimeMilliseconds() * 1_000;
     private readonly long _before = until.ToUnixTimeMilliseconds() * 1_000;
-    private long _rows;
+
+    /// <summary>How many of the added rows belong to the period.</summary>
+    public long Rows { get; private set; }
 
     /// <summary>Returns the columns of a dataset that a report needs.</summary>
     public IReadOnlyList<DatasetColumn> SelectColumns(DatasetManifest dataset)
@@ -45,7 +47,7 @@ public sealed class PeriodOutcomes(DateTimeOffset since, DateTimeOffset until, s
             )
                 continue;
 
-            _rows++;
+            Rows++;
             var cause = causes?[row];
             if (cause is not null)
                 _held[cause] = _held.GetValueOrDefault(cause) + 1;
@@ -72,7 +74,7 @@ public sealed class PeriodOutcomes(DateTimeOffset since, DateTimeOffset until, s
         var costs = _costs[(int)Contender.Served].ToTally();
         return report with
         {
-            Outcomes = _rows + report.WaitingOutcomes,
+            Outcomes = Rows + report.WaitingOutcomes,
             HeldRows = _held.OrderByDescending(each => each.Value).ToDictionary(),
             Scored = losses?.Rows ?? 0,
             Loss = losses is null ? null : loss.Pool(losses.Served / losses.Weight),

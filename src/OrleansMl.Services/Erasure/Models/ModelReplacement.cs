@@ -194,12 +194,19 @@ internal sealed class ModelReplacement(
         if (version.Judged is not null && start != lineage.Parent)
             start = null;
 
+        // Only an application's own training leaves leaked inputs out, so its replacement must be told.
+        var excluded =
+            version.RowClass is not null
+            && TrainingConfigParser.Parse(lineage.Config!).InputsExcept is { } except
+                ? except.Union(lineage.Data?.IgnoredColumns ?? [])
+                : null;
         var yaml = RetrainingConfig.Create(
             lineage.Config!,
             lineage.Data?.Source ?? lineage.Dataset!.Value,
             start,
             start == lineage.Parent,
-            refits: version.Judged is not null && lineage.Parent is not null
+            refits: version.Judged is not null && lineage.Parent is not null,
+            excluded
         );
         var submitted = await runs.SubmitAsync(
             yaml,

@@ -25,12 +25,14 @@ internal static class RetrainingConfig
     /// <param name="start">The nearest unaffected ancestor; null to train from scratch.</param>
     /// <param name="isParent">Whether the version itself started from that ancestor.</param>
     /// <param name="refits">Whether the version has learned its held-out rows, which its replacement then must too.</param>
+    /// <param name="excluded">All columns that must be no inputs; null to keep the configuration's.</param>
     public static string Create(
         string yaml,
         DatasetVersionId dataset,
         ModelVersionId? start,
         bool isParent,
-        bool refits
+        bool refits,
+        IEnumerable<string>? excluded
     )
     {
         var limits = TrainingConfigLimits.Default;
@@ -56,6 +58,16 @@ internal static class RetrainingConfig
                 config,
                 "refit",
                 new ScalarNode(1, 1, "true", Quoted: false)
+            );
+        if (excluded is not null)
+            config = DocumentWriter.Put(
+                config,
+                "input_features.except",
+                new SequenceNode(
+                    1,
+                    1,
+                    [.. excluded.Select(name => new ScalarNode(1, 1, name, Quoted: true))]
+                )
             );
         if (start is not null)
             config = DocumentWriter.Put(

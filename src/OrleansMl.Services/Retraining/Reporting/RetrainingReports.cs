@@ -1,6 +1,9 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Races;
 using OrleansMl.Core.Retraining.Reporting;
@@ -48,12 +51,31 @@ internal sealed class RetrainingReports(
         if (serving.Policy.Retraining is null)
             throw Cycles.CreateOffError(model);
 
-        var task = RetrainedTask.Of(served);
-        var loss = new RaceLoss(task);
         var state = await store.GetStateAsync(model, cancellationToken);
+
+        // Until the next cycle, the dataset has the label of the previous champion.
+        var task = RetrainedTask.Of(served);
+        if (!state.Schema.HasLabelOf(task))
+            task = await FindTaskAsync(model, state.Schema.Version, cancellationToken) ?? task;
+        var loss = new RaceLoss(task);
         var counts = await events.CountAsync(snapshot, state, since, end, cancellationToken);
         var outcomes = new PeriodOutcomes(since, end, task.Label);
-        await ReadAsync(model, outcomes, cancellationToken);
+        await ReadAsync(
+            await Task.WhenAll(
+                datasets.FindAsync(
+                    RetrainingNames.Dataset(model),
+                    version: null,
+                    cancellationToken
+                ),
+                datasets.FindAsync(
+                    RetrainingNames.HeldDataset(model),
+                    version: null,
+                    cancellationToken
+                )
+            ),
+            outcomes,
+            cancellationToken
+        );
         var (all, open, waiting) = await history.CountPredictionsAsync(
             model,
             since,
@@ -79,23 +101,69 @@ internal sealed class RetrainingReports(
             loss
         );
 
+        // The losses of different labels cannot be pooled, so the label with the most outcomes is scored.
+        var (label, most, total) = (task.Label, outcomes.Rows, outcomes.Rows);
+        foreach (var retired in state.Schema.Retired.Where(each => each.Label != task.Label))
+        {
+            var earlier = new PeriodOutcomes(since, end, retired.Label);
+            await ReadAsync(
+                [
+                    await datasets.FindAsync(
+                        RetrainingNames.Dataset(model),
+                        retired.Dataset,
+                        cancellationToken
+                    ),
+                ],
+                earlier,
+                cancellationToken
+            );
+            total += earlier.Rows;
+            if (
+                earlier.Rows <= most
+                || await FindTaskAsync(model, retired.Version, cancellationToken) is not { } own
+            )
+                continue;
+
+            (label, most, loss) = (retired.Label, earlier.Rows, new RaceLoss(own));
+            report = earlier.ApplyTo(report, loss) with
+            {
+                Metric = loss.Metric.Name,
+                HeldRows = report.HeldRows,
+            };
+        }
+
         // Expired predictions are counted by the hour, and earlier releases did not count them.
-        report = report with { Predictions = Math.Max(all, report.Outcomes + open) };
-        return report with { Verdict = ReportVerdict.Of(report) };
+        report = report with
+        {
+            Outcomes = total + waiting,
+            Predictions = Math.Max(all, total + waiting + open),
+        };
+        var scope =
+            total > most
+                ? $" This is about the label '{label}', without {Plurals.Count(total - most, "outcome")} of other labels."
+            : label != task.Label ? $" This is about the earlier label '{label}'."
+            : "";
+        return report with { Verdict = ReportVerdict.Of(report) + scope };
 
         long Count(LoopEventKind kind) => counts.GetValueOrDefault(kind);
     }
 
-    private async Task ReadAsync(
+    private async Task<RetrainedTask?> FindTaskAsync(
         string model,
+        int version,
+        CancellationToken cancellationToken
+    ) =>
+        await grains.GetGrain<IModelGrain>(model).GetVersionAsync(version, cancellationToken)
+            is { } found
+            ? RetrainedTask.Of(found)
+            : null;
+
+    private async Task ReadAsync(
+        IEnumerable<DatasetManifest?> found,
         PeriodOutcomes outcomes,
         CancellationToken cancellationToken
     )
     {
-        var found = await Task.WhenAll(
-            datasets.FindAsync(RetrainingNames.Dataset(model), version: null, cancellationToken),
-            datasets.FindAsync(RetrainingNames.HeldDataset(model), version: null, cancellationToken)
-        );
         foreach (var dataset in found.Where(each => OutcomeColumns.CountOutcomes(each) > 0))
         {
             var columns = outcomes.SelectColumns(dataset!);

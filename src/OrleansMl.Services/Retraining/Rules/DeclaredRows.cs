@@ -70,13 +70,16 @@ internal sealed class DeclaredRows(
         );
         if (rows is not null && kept is null)
             rows = await ClearAsync(cycle, schema, cancellationToken);
-        else if (rows is not null && !OutcomeColumns.AreSame(rows.Schema, schema))
+        else if (
+            rows is not null
+            && (kept!.Id != rows.Id || !OutcomeColumns.AreSame(rows.Schema, schema))
+        )
             rows = await datasets.RewriteAsync(
                 cycle.Dataset,
                 cycle.Model,
                 rows,
                 schema,
-                [.. ShardPart.Of(rows)],
+                [.. ShardPart.Of(kept)],
                 cancellationToken
             );
         if (change is not null)

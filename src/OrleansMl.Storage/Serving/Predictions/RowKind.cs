@@ -70,6 +70,15 @@ internal sealed record RowKind(
             "(row_state IS NULL OR row_state = 2)"
         );
 
+    /// <summary>Those whose outcome a cycle has skipped, because it is about another label.</summary>
+    public static RowKind SetAside { get; } =
+        new(
+            state =>
+                state is { Stage: RowStage.Collected, Outcome: not RowOutcome.Open, Claims: 0 },
+            Finished.InBlocks,
+            "row_state = 2 AND joined IN (1, 2) AND claims IS NULL"
+        );
+
     /// <summary>Returns a state's bits in the column <c>kinds</c>, which the migration that creates it lists.</summary>
     public static int BitsOf(RowState state) =>
         state switch

@@ -237,6 +237,27 @@ public sealed class RaceTests
         Assert.Equal(isProposed, loop.Replace(ReplacementKind.Constant).IsProposed);
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(0, true)]
+    public void A_return_to_an_applications_earlier_class_is_no_choice_of_a_model(
+        int lastOfOtherClass,
+        bool isChosen
+    )
+    {
+        var loop = new FakeLoop();
+        loop.Promote();
+        loop.MoveAlias(1, "ann");
+
+        var cycle = loop.Cycle with
+        {
+            Snapshot = loop.Cycle.Snapshot with { RowClasses = new() },
+            State = loop.State with { Schema = new() { Past = [new(lastOfOtherClass, ["y"])] } },
+        };
+
+        Assert.Equal(isChosen, cycle.IsChosenByPerson);
+    }
+
     [Fact]
     public void A_training_of_the_users_begins_a_new_race()
     {
