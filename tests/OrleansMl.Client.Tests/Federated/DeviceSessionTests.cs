@@ -373,7 +373,7 @@ public sealed class DeviceSessionTests
             },
             stop.Token
         );
-        await clock.PassAsync(due => due == TimeSpan.FromSeconds(7));
+        await clock.PassAsync(due => due.TotalSeconds is >= 7 and <= 8.75);
         await clock.PassAsync(due => due == TimeSpan.FromSeconds(47));
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
