@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
+import pandas as pd
 from silos import Silo
 
 import orleansml
@@ -36,6 +37,22 @@ def declare(table: Table) -> dict:
     }
 
 
+def served_skill(client: orleansml.Client, table: Table, model: str) -> float:
+    predicted = client.predict(model, table.test[table.inputs])
+    if table.classes is None:
+        return table.skill(predicted.prediction.to_numpy(float))
+    columns = [f"probability_{label}" for label in table.classes]
+    return table.skill(predicted.reindex(columns=columns, fill_value=0).to_numpy())
+
+
+def pooled_skill(client: orleansml.Client, table: Table, rows: pd.DataFrame) -> float:
+    name = f"{table.name}-pooled"
+    client.import_dataset(name, rows, test=0)
+    declared = declare(table)
+    config = {key: [{"name": each["name"], "type": each["type"]} for each in declared[key]] for key in declared}
+    return served_skill(client, table, client.train({"model": name, "dataset": name} | config, progress=False).model)
+
+
 @dataclass
 class Subject:
     """A table whose training users are in a dataset."""
@@ -51,19 +68,11 @@ class Subject:
         self.client.import_dataset(self.table.name, self.table.train, validation=0, test=0)
 
     def skill(self, model: str) -> float:
-        predicted = self.client.predict(model, self.table.test[self.table.inputs])
-        if self.table.classes is None:
-            return self.table.skill(predicted.prediction.to_numpy(float))
-        columns = [f"probability_{label}" for label in self.table.classes]
-        return self.table.skill(predicted.reindex(columns=columns, fill_value=0).to_numpy())
+        return served_skill(self.client, self.table, model)
 
     def pooled(self) -> float:
         """Trains the default model on all training users' rows."""
-        name, table = f"{self.table.name}-pooled", self.table
-        self.client.import_dataset(name, table.train.drop(columns=USER), test=0)
-        declared = declare(table)
-        config = {key: [{"name": each["name"], "type": each["type"]} for each in declared[key]] for key in declared}
-        return self.skill(self.client.train({"model": name, "dataset": name} | config, progress=False).model)
+        return pooled_skill(self.client, self.table, self.table.train.drop(columns=USER))
 
     def federated(
         self,
