@@ -33,7 +33,9 @@ internal static class RelayBackend
         await using var app = builder.Build();
         app.Urls.Add("http://127.0.0.1:0");
         app.Map("/fl/v1/{**path}", RelayAsync);
-        app.MapDelete("/me", context => PhoneOf(context).ForgetAsync(context.RequestAborted));
+        app.MapDelete("/me", (HttpContext context, CancellationToken stop) =>
+            PhoneOf(context).ForgetAsync(stop)
+        );
 
         await app.StartAsync(CancellationToken.None);
         Console.WriteLine(app.Urls.Single());

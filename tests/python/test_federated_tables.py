@@ -288,7 +288,7 @@ def test_a_long_job_follows_a_reversed_habit(silo, tmp_path):
 
 
 def test_a_cohorts_sum_does_not_give_away_the_only_row_of_a_category(silo, tmp_path):
-    phones = Phones(silo, tmp_path, "secret", [habits(seed) for seed in range(4)], 2).run(2)
+    phones = Phones(silo, tmp_path, "secret", [habits(seed) for seed in range(10, 16)], 2).run(2)
     graph = Graph(silo, phones.name)
     rows = habits(5)
 

@@ -71,7 +71,11 @@ internal static class InitialModel
         return [.. arrays, new float[biases.Count * plan.CombinerWidth], [.. biases]];
     }
 
-    private static WarmStartInput Write(PackageJob job, ModelPlan plan, List<float[]> arrays)
+    private static WarmStartInput Write(
+        PackageJob job,
+        ModelPlan plan,
+        IReadOnlyList<float[]> arrays
+    )
     {
         List<NamedParameter> parameters =
         [

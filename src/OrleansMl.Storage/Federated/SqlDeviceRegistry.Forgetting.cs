@@ -26,13 +26,14 @@ internal sealed partial class SqlDeviceRegistry
 
         // The status comes first: from then on, the ledger itself drops any update that this call misses.
         var mayDropMasked = !await upgrade.IsOpenAsync(cancellationToken);
-        var isInUse = await database.TransactAsync(
-            "erase a device's updates",
-            (connection, token) =>
-                SqlUpdateLedger.WithdrawAsync(database, connection, number, mayDropMasked, token),
+        return await SqlUpdateLedger.WithdrawAsync(
+            database,
+            number,
+            mayDropMasked,
             cancellationToken
-        );
-        return isInUse ? ForgetWarnings.UpdateInUse : null;
+        )
+            ? ForgetWarnings.UpdateInUse
+            : null;
     }
 
     public Task RejoinAsync(ReadOnlyMemory<byte> secretHash, CancellationToken cancellationToken) =>

@@ -12,7 +12,20 @@ internal sealed partial class SqlUpdateLedger
 
     /// <summary>Deletes a device's updates, and returns whether a round still needs one.</summary>
     /// <param name="mayDropMasked">False while a silo of the previous release may run, which would unmask a sum that lacks the update.</param>
-    internal static async Task<bool> WithdrawAsync(
+    internal static Task<bool> WithdrawAsync(
+        Database database,
+        long device,
+        bool mayDropMasked,
+        CancellationToken cancellationToken
+    ) =>
+        database.TransactAsync(
+            "erase a device's updates",
+            (connection, token) =>
+                WithdrawAsync(database, connection, device, mayDropMasked, token),
+            cancellationToken
+        );
+
+    private static async Task<bool> WithdrawAsync(
         Database database,
         DbConnection connection,
         long device,

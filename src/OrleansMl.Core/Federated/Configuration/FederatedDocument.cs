@@ -24,7 +24,11 @@ public sealed record FederatedDocument : IUsesResources
     private FederatedDocument(
         FederatedSpec spec,
         IReadOnlyDictionary<string, (int Line, int Column)> places
-    ) => (_spec, Places) = (spec, places);
+    )
+    {
+        _spec = spec;
+        Places = places;
+    }
 
     private IReadOnlyDictionary<string, (int Line, int Column)> Places { get; }
 

@@ -80,7 +80,7 @@ public static class MeasuredStatistics
 
         // A device with values has a sum of squares, unless all are the center of the range.
         var count = declared.Bins.Sum();
-        var devices = ranges.Max(range => range.Devices[(Moments + 2)..].Max());
+        var devices = ranges.Max(range => range.Devices.Skip(Moments + 2).Max());
         var column = Count(
             declared.Column,
             disclosure.Suppress(

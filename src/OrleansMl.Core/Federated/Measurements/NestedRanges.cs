@@ -35,7 +35,8 @@ internal static class NestedRanges
         bool isPrivate
     )
     {
-        var (min, max) = (column.Min!.Value, column.Max!.Value);
+        var min = column.Min!.Value;
+        var max = column.Max!.Value;
         var origin = OriginOf(column);
         var radii = isPrivate
             ? FindPrivateRadii(Math.Max(max - origin, origin - min))

@@ -79,7 +79,8 @@ public static class SyntheticRows
                 );
 
             // So few devices took part that only the declared range is known.
-            var (min, max) = (column.Column.Min!.Value, column.Column.Max!.Value);
+            var min = column.Column.Min!.Value;
+            var max = column.Column.Max!.Value;
             return [.. fractions.Select(each => JsonValue.Create(double.Lerp(min, max, each)))];
         }
 

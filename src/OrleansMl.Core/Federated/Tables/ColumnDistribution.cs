@@ -165,7 +165,8 @@ internal sealed class ColumnDistribution
     /// <summary>Returns the piecewise-linear encoding of a number that was scaled with <see cref="Center"/> and <see cref="Scale"/>.</summary>
     public Ramps ToRamps()
     {
-        var (center, scale) = (Center, Scale);
+        var center = Center;
+        var scale = Scale;
         var low = Math.Max(Scaled(Min), -MaxReach);
         var high = Math.Min(Scaled(Max), MaxReach);
         var inner =

@@ -36,7 +36,11 @@ public static class ModelGrowth
 
     /// <summary>Returns a grown model's tensors, in the order of <see cref="ParameterNames.Of"/>. A new value starts as any unlisted one.</summary>
     /// <param name="read">Reads one of the start's tensors by name.</param>
-    public static List<float[]> Widen(ModelPlan start, ModelPlan grown, Func<string, float[]> read)
+    public static IReadOnlyList<float[]> Widen(
+        ModelPlan start,
+        ModelPlan grown,
+        Func<string, float[]> read
+    )
     {
         var name = FirstLayerOf(start)!.Value.Weights;
         return

@@ -92,7 +92,8 @@ public sealed record RuleComparison
         if (!MinimizesErrors(task) || !Errors.IsStillBehind || !Errors.IsCostlier())
             return null;
 
-        var (served, rival) = (Errors.Served / Errors.Weight, Errors.Rival / Errors.Weight);
+        var served = Errors.Served / Errors.Weight;
+        var rival = Errors.Rival / Errors.Weight;
         return new(
             ReplacementKind.Rule,
             served,

@@ -82,7 +82,8 @@ internal sealed partial class DeviceNotes : IDisposable
     public void RecordContact(long device)
     {
         var today = DateOnly.FromDateTime(_time.GetUtcNow().UtcDateTime).DayNumber;
-        var (word, bit) = (device / DevicesPerWord, 1UL << (int)(device % DevicesPerWord));
+        var word = device / DevicesPerWord;
+        var bit = 1UL << (int)(device % DevicesPerWord);
         if (Volatile.Read(ref _day) == today && (_seen.GetValueOrDefault(word) & bit) != 0)
             return;
 

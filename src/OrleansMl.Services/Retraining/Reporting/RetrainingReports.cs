@@ -102,7 +102,9 @@ internal sealed class RetrainingReports(
         );
 
         // The losses of different labels cannot be pooled, so the label with the most outcomes is scored.
-        var (label, most, total) = (task.Label, outcomes.Rows, outcomes.Rows);
+        var label = task.Label;
+        var most = outcomes.Rows;
+        var total = outcomes.Rows;
         foreach (var retired in state.Schema.Retired.Where(each => each.Label != task.Label))
         {
             var earlier = new PeriodOutcomes(since, end, retired.Label);
@@ -124,7 +126,9 @@ internal sealed class RetrainingReports(
             )
                 continue;
 
-            (label, most, loss) = (retired.Label, earlier.Rows, new RaceLoss(own));
+            label = retired.Label;
+            most = earlier.Rows;
+            loss = new RaceLoss(own);
             report = earlier.ApplyTo(report, loss) with
             {
                 Metric = loss.Metric.Name,
