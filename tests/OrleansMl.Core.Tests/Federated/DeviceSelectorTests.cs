@@ -399,7 +399,7 @@ public sealed class DeviceSelectorTests
         _time.Advance(TimeSpan.FromSeconds(30));
         Assert.InRange(_selector.GetRetryDelay(Task("a", 1)).TotalSeconds, 30, 33);
         Open(Offer("a", round: 2, share: 20));
-        Assert.InRange(_selector.GetRetryDelay(Task("a", 1)).TotalSeconds, 0.1, 1);
+        Assert.InRange(_selector.GetRetryDelay(Task("a", 1)).TotalSeconds, 1, 1.1);
     }
 
     [Fact]
