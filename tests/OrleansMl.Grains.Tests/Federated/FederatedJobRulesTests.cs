@@ -153,7 +153,7 @@ public sealed class FederatedJobRulesTests
             )
         );
         var waiting = await world.WaitAsync("phones", now => now.Error is not null);
-        Assert.Contains("0 of 0 eligible", waiting.Error, StringComparison.Ordinal);
+        Assert.Contains("needs 2, and 0 can take part", waiting.Error, StringComparison.Ordinal);
         Assert.Equal((FederatedJobPhase.Running, 0), (waiting.Phase, waiting.Round));
 
         await world.Devices.RegisterManyAsync(
