@@ -234,7 +234,9 @@ class Phones:
         self.silo, self.name, self.folder = silo, f"{name}.feed", folder
         create(silo, folder, self.name, len(parts), rounds, **sections)
         token = enrolment_token(silo, name)
-        self.devices = [Device(silo.url, self.name, folder / f"{name}{i}", enrolment_token=token) for i in range(4)]
+        self.devices = [
+            Device(silo.url, self.name, folder / f"{name}{i}", enrolment_token=token) for i in range(len(parts))
+        ]
         self.give(parts)
 
     def give(self, parts):

@@ -25,13 +25,8 @@ internal sealed partial class SqlDeviceRegistry
         );
 
         // The status comes first: from then on, the ledger itself drops any update that this call misses.
-        var mayDropMasked = !await upgrade.IsOpenAsync(cancellationToken);
-        return await SqlUpdateLedger.WithdrawAsync(
-            database,
-            number,
-            mayDropMasked,
-            cancellationToken
-        )
+        var dropsMasked = !await upgrade.IsOpenAsync(cancellationToken);
+        return await SqlUpdateLedger.WithdrawAsync(database, number, dropsMasked, cancellationToken)
             ? ForgetWarnings.UpdateInUse
             : null;
     }

@@ -6,7 +6,7 @@ using OrleansMl.Core.Federated.Measurements;
 
 namespace OrleansMl.Storage.Upgrades;
 
-/// <summary>Withholds the counts of few devices, which releases up to 0.8.0 kept in a federated job's statistics and quoted in their notes.</summary>
+/// <summary>Adds the histograms that a federated job's statistics lacked up to release 0.8.0.</summary>
 internal static class DeviceStatisticsUpgrade
 {
     public static void Apply(JsonObject job)
@@ -35,8 +35,7 @@ internal static class DeviceStatisticsUpgrade
         result.Statistics is { MinDevices: 0 } statistics
             ? result with
             {
-                Statistics = MeasuredStatistics.Restate(statistics, result.Updates),
-                Notes = statistics.CountMargin > 0 ? result.Notes : null,
+                Statistics = MeasuredStatistics.Restate(statistics),
             }
             : result;
 }

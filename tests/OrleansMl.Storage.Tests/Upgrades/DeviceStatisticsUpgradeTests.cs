@@ -5,7 +5,7 @@ namespace OrleansMl.Storage.Tests.Upgrades;
 public sealed class DeviceStatisticsUpgradeTests
 {
     [Fact]
-    public void Stored_statistics_lose_the_counts_of_few_devices_and_keep_the_mean()
+    public void Stored_statistics_gain_a_histogram_and_keep_their_counts()
     {
         var result = $$"""
             {"updates": 12, "base": "{{new string(
@@ -25,12 +25,12 @@ public sealed class DeviceStatisticsUpgradeTests
 
         var columns = job["counted"]!["statistics"]!["columns"]!;
         Assert.Equal(
-            [6, 6],
+            [1, 5, 5, 1],
             columns[0]!["histogram"]!.AsArray().Select(bin => (int)bin!["count"]!)
         );
         Assert.Equal(40, (double)columns[0]!["mean"]!);
-        Assert.Equal("[12,0]", columns[1]!["counts"]!.ToJsonString());
-        Assert.Null(job["counted"]!["notes"]);
+        Assert.Equal("[9,2]", columns[1]!["counts"]!.ToJsonString());
+        Assert.Single(job["counted"]!["notes"]!.AsArray());
         Assert.Equal(job["counted"]!.ToJsonString(), job["lastRound"]!["result"]!.ToJsonString());
     }
 }

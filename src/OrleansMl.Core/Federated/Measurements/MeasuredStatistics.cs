@@ -42,37 +42,23 @@ public static class MeasuredStatistics
         return (statistics, notes);
     }
 
-    /// <summary>Returns what may be shown of complete counts in the declared bins, if nothing is known about the devices' sizes.</summary>
-    public static FederatedStatistics Restate(FederatedStatistics statistics, int devices) =>
+    /// <summary>Adds the histograms to statistics that have complete counts in the declared bins.</summary>
+    public static FederatedStatistics Restate(FederatedStatistics statistics) =>
         statistics with
         {
-            MinDevices = statistics.CountMargin > 0 ? 1 : Disclosure.MinDevices,
-            Columns = [.. statistics.Columns.Select(each => Restate(each, statistics, devices))],
+            MinDevices = 1,
+            Columns =
+            [
+                .. statistics.Columns.Select(column =>
+                    column with
+                    {
+                        Histogram = JoinedHistogram.OfEqualBins(column),
+                    }
+                ),
+            ],
         };
 
-    private static FederatedColumn Restate(
-        FederatedColumn column,
-        FederatedStatistics statistics,
-        int devices
-    )
-    {
-        if (statistics.CountMargin > 0)
-            return column with { Histogram = JoinedHistogram.OfEqualBins(column) };
-
-        double[] moments = column.Column.Min is null ? [] : [column.OutOfRange, 0, 0];
-        double[] sums = [column.Missing, column.Other, .. moments, .. column.Counts];
-        return Describe(
-            [new(column.Column, sums, new double[sums.Length])],
-            Disclosure.OfTotal(statistics.Examples, devices),
-            (column.Mean ?? 0, column.StandardDeviation ?? 0)
-        );
-    }
-
-    private static FederatedColumn Describe(
-        List<CountedColumn> ranges,
-        Disclosure disclosure,
-        (double Mean, double Deviation)? moments = null
-    )
+    private static FederatedColumn Describe(List<CountedColumn> ranges, Disclosure disclosure)
     {
         var declared = ranges[0];
         if (declared.Column.Min is null)
@@ -100,8 +86,7 @@ public static class MeasuredStatistics
             && ((double[])[counts[0], counts[^1], counts[0] + counts[^1]]).All(outer =>
                 outer <= declared.OutOfRange || disclosure.Allows(outer - declared.OutOfRange)
             );
-        var (mean, deviation) = moments
-            ?? ranges[FindNarrowest(ranges, noise: 0)].FindMoments(count);
+        var (mean, deviation) = ranges[FindNarrowest(ranges, noise: 0)].FindMoments(count);
         return AddQuantiles(
             column with
             {

@@ -17,7 +17,8 @@ public static class StatisticsText
         + (
             statistics.CountMargin > 0
                 ? $"; every count has noise of ±{statistics.CountMargin:N0} (95%)"
-                : $"; values that fewer than {statistics.MinDevices} devices may have are left out, or counted with the others"
+            : statistics.MinDevices <= 1 ? ""
+            : $"; values that fewer than {statistics.MinDevices} devices may have are left out, or counted with the others"
         );
 
     /// <summary>Returns a column's cells under the <see cref="Headings"/>.</summary>

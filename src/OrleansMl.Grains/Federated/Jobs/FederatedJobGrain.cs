@@ -142,6 +142,7 @@ internal sealed partial class FederatedJobGrain
             {
                 Spec = spec,
                 SubmittedAt = Now,
+                ExpectsMasks = true,
                 Population = population,
                 Initiators = Initiators.Current,
             }

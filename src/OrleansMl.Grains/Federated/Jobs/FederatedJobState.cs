@@ -132,6 +132,10 @@ internal sealed record FederatedJobState
     [Id(29)]
     public DateTimeOffset? EndedAt { get; init; }
 
+    /// <summary>Whether masks were the default at the job's submission, so that their absence deserves a note.</summary>
+    [Id(113)]
+    public bool ExpectsMasks { get; init; }
+
     /// <summary>The total number of successful rounds that the privacy budget allows; null without a budget.</summary>
     [Id(30)]
     public int? BudgetRounds { get; init; }

@@ -53,7 +53,7 @@ internal static class JobModels
     {
         List<string> notes =
         [
-            .. SecureDefaults.DescribeExposure(state.Spec!) is { } exposure
+            .. state.ExpectsMasks && SecureDefaults.DescribeExposure(state.Spec!) is { } exposure
                 ? [exposure]
                 : Array.Empty<string>(),
             .. state.Start?.Notes ?? [],
