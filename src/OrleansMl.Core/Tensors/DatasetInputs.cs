@@ -212,7 +212,12 @@ public sealed class DatasetInputs
             tensors[i] = _columns[i]
                 .Read(columns[i], rows, rejected, unseen, imputes ? imputed : null, images);
         if (rejected.Count == 0)
-            return new InputRows(rows, AddAbsent(PackedInputs.Pack(_signature, tensors)), [], unseen)
+            return new InputRows(
+                rows,
+                AddAbsent(PackedInputs.Pack(_signature, tensors)),
+                [],
+                unseen
+            )
             {
                 // Several inputs may read one column.
                 Imputed = [.. imputed.DistinctBy(cell => (cell.Row, cell.Column))],
