@@ -67,7 +67,7 @@ internal static class TokenCommand
     {
         var command = new Command(
             "rotate-key",
-            "Rotate the token signing key; existing tokens stay valid until they expire."
+            "Rotate the token signing key. Clients' tokens stay valid until they expire; federated apps need a new enrolment token."
         );
         command.Examples("oml token rotate-key");
         return command.Runs(async session =>

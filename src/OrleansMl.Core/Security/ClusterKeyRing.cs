@@ -10,6 +10,7 @@ public sealed class ClusterKeyRing(TimeProvider time, IOptions<ClusterTokenOptio
 {
     private readonly TimeSpan _delay = options.Value.ActivationDelay;
     private volatile byte[] _predictionSecret = RandomNumberGenerator.GetBytes(32);
+    private volatile IReadOnlyList<byte[]> _keptDeviceKeys = [];
     private Copy? _copy;
 
     /// <summary>Whether keys were read.</summary>
@@ -32,6 +33,13 @@ public sealed class ClusterKeyRing(TimeProvider time, IOptions<ClusterTokenOptio
     {
         get => _predictionSecret;
         set => _predictionSecret = value.ToArray();
+    }
+
+    /// <summary>The device keys of earlier cluster keys, which still verify devices' tokens.</summary>
+    public IReadOnlyList<byte[]> KeptDeviceKeys
+    {
+        get => _keptDeviceKeys;
+        set => _keptDeviceKeys = value;
     }
 
     /// <summary>Applies the keys, given newest first. A new key starts signing only after every silo has had time to load it; the first key signs immediately.</summary>

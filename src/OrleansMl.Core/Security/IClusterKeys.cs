@@ -21,4 +21,16 @@ public interface IClusterKeys
     /// <summary>Removes a key; nothing happens when there is none.</summary>
     /// <exception cref="UnavailableException">The database is not responding.</exception>
     Task RemoveAsync(string id, CancellationToken cancellationToken);
+
+    /// <summary>Stores a <see cref="ClusterKeyMaterial.DeviceKey"/>, so that it outlasts its cluster key. Repeating the call changes nothing.</summary>
+    /// <exception cref="UnavailableException">The database is not responding.</exception>
+    Task KeepDeviceKeyAsync(byte[] key, CancellationToken cancellationToken);
+
+    /// <summary>Reads the stored device keys, newest first.</summary>
+    /// <exception cref="UnavailableException">The database is not responding.</exception>
+    Task<IReadOnlyList<byte[]>> ReadDeviceKeysAsync(CancellationToken cancellationToken);
+
+    /// <summary>Removes the device keys that were stored before a time.</summary>
+    /// <exception cref="UnavailableException">The database is not responding.</exception>
+    Task RemoveDeviceKeysAsync(DateTimeOffset before, CancellationToken cancellationToken);
 }

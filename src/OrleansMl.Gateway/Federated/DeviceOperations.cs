@@ -25,7 +25,7 @@ internal sealed class DeviceOperations(
 {
     private const int MaxAtOnce = 10_000;
     private const double MinEnrolmentSeconds = 60;
-    private const double MaxEnrolmentSeconds = 365 * 86_400;
+    private const double MaxEnrolmentSeconds = DeviceTokens.MaxDays * 86_400;
     private const double DefaultEnrolmentSeconds = 30 * 86_400;
 
     public async Task<DeviceDescription> ShowAsync(long number, HttpContext context)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Security;
@@ -21,6 +22,11 @@ public sealed class ClusterKeyRotation(
     private static readonly TimeSpan Slack = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan MaxLifetime = TimeSpan.FromHours(1);
 
+    // A key still signs for a while after its device key is stored.
+    private static readonly TimeSpan DeviceKeyLifetime = TimeSpan.FromDays(
+        DeviceTokens.MaxDays + 1
+    );
+
     /// <summary>Reloads the keys and performs any due rotation or removal.</summary>
     /// <exception cref="UnavailableException">The database is unavailable; the local copy is unchanged.</exception>
     public async Task RefreshAsync(CancellationToken cancellationToken)
@@ -29,11 +35,20 @@ public sealed class ClusterKeyRotation(
             ring.PredictionSecret = await keys.ReadPredictionSecretAsync(cancellationToken);
 
         var read = await keys.ReadAsync(cancellationToken);
+        if (!read.Select(key => key.Id).SequenceEqual(ring.Keys.Select(key => key.Id)))
+            ring.KeptDeviceKeys = await keys.ReadDeviceKeysAsync(cancellationToken);
         ring.Apply(read);
+
         var now = time.GetUtcNow();
         var days = options.Value.RotationDays;
         if (days > 0 && now - read[0].CreatedAt >= TimeSpan.FromDays(days))
         {
+            // Apps ship with their enrolment token, and nobody would notice that new users can no longer join.
+            await keys.KeepDeviceKeyAsync(
+                new ClusterKeyMaterial(read[0]).DeviceKey.ToArray(),
+                cancellationToken
+            );
+            await keys.RemoveDeviceKeysAsync(now - DeviceKeyLifetime, cancellationToken);
             await RotateByRuleAsync(read[0].Id, days, cancellationToken);
             return;
         }
@@ -50,7 +65,7 @@ public sealed class ClusterKeyRotation(
             await RetireAsync(old.Id, read[active].Id, cancellationToken);
     }
 
-    /// <summary>Adds a key, which signs after <see cref="ClusterTokenOptions.ActivationDelay"/>.</summary>
+    /// <summary>Adds a key, which signs after <see cref="ClusterTokenOptions.ActivationDelay"/>. Devices' tokens end with the old key, which may have leaked.</summary>
     /// <exception cref="ConflictException">Another key was added concurrently, or the newest is not yet active.</exception>
     /// <exception cref="UnavailableException">The database is unavailable.</exception>
     public async Task<ClusterKeyResponse> RotateAsync(CancellationToken cancellationToken)
@@ -61,6 +76,8 @@ public sealed class ClusterKeyRotation(
             throw new ConflictException(
                 $"Key '{read[0].Id}' was created at {read[0].CreatedAt:O} and will not be used for signing until {begins:O}. Wait until then before rotating the key again."
             );
+
+        await keys.RemoveDeviceKeysAsync(DateTimeOffset.MaxValue, cancellationToken);
         var made = await keys.AddAsync(read[0].Id, cancellationToken)
             ?? throw new ConflictException("Another silo rotated the key at the same time.");
         ring.Apply(await keys.ReadAsync(cancellationToken));

@@ -62,6 +62,33 @@ internal sealed class SqlClusterKeys(Database database, TimeProvider time) : ICl
             ("id", id)
         );
 
+    public Task KeepDeviceKeyAsync(byte[] key, CancellationToken cancellationToken) =>
+        database.RunAsync(
+            "keep the key of devices' tokens",
+            "INSERT INTO oml_device_key (secret, kept_ticks) VALUES (@secret, @now) ON CONFLICT (secret) DO NOTHING",
+            cancellationToken,
+            ("secret", Convert.ToBase64String(key)),
+            ("now", time.GetUtcNow().UtcTicks)
+        );
+
+    public async Task<IReadOnlyList<byte[]>> ReadDeviceKeysAsync(
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "read the keys of devices' tokens",
+            "SELECT secret FROM oml_device_key ORDER BY kept_ticks DESC",
+            row => Convert.FromBase64String(row.GetString(0)),
+            cancellationToken
+        );
+
+    public Task RemoveDeviceKeysAsync(DateTimeOffset before, CancellationToken cancellationToken) =>
+        database.RunAsync(
+            "remove keys of devices' tokens",
+            "DELETE FROM oml_device_key WHERE kept_ticks < @before",
+            cancellationToken,
+            ("before", before.UtcTicks)
+        );
+
     private async Task<byte[]> InsertAsync(string id, CancellationToken cancellationToken)
     {
         var secret = RandomNumberGenerator.GetBytes(SecretBytes);

@@ -101,5 +101,17 @@ public sealed class SessionKeyTests
 
         public Task RemoveAsync(string id, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
+
+        public Task KeepDeviceKeyAsync(byte[] key, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
+
+        public Task<IReadOnlyList<byte[]>> ReadDeviceKeysAsync(
+            CancellationToken cancellationToken
+        ) => throw new NotSupportedException();
+
+        public Task RemoveDeviceKeysAsync(
+            DateTimeOffset before,
+            CancellationToken cancellationToken
+        ) => throw new NotSupportedException();
     }
 }

@@ -111,6 +111,20 @@ public abstract class AuditLogContract(DatabaseProvider? provider, PostgresServe
     }
 
     [Fact]
+    public async Task A_device_key_is_kept_once_until_it_is_removed()
+    {
+        var keys = Get<IClusterKeys>();
+        await keys.KeepDeviceKeyAsync([1, 2], Token);
+        await keys.KeepDeviceKeyAsync([1, 2], Token);
+
+        await keys.RemoveDeviceKeysAsync(DateTimeOffset.UnixEpoch, Token);
+        Assert.Equal([1, 2], Assert.Single(await keys.ReadDeviceKeysAsync(Token)));
+
+        await keys.RemoveDeviceKeysAsync(DateTimeOffset.MaxValue, Token);
+        Assert.Empty(await keys.ReadDeviceKeysAsync(Token));
+    }
+
+    [Fact]
     public async Task Silos_share_one_prediction_secret_that_outlasts_their_keys()
     {
         var keys = Get<IClusterKeys>();

@@ -8,6 +8,7 @@ public sealed class MemoryClusterKeys(TimeProvider time) : IClusterKeys
 {
     private readonly Lock _gate = new();
     private readonly List<ClusterKey> _keys = [];
+    private readonly List<(byte[] Key, DateTimeOffset KeptAt)> _deviceKeys = [];
     private readonly ReadOnlyMemory<byte> _predictionSecret = RandomNumberGenerator.GetBytes(32);
     private int _made;
 
@@ -35,6 +36,29 @@ public sealed class MemoryClusterKeys(TimeProvider time) : IClusterKeys
     {
         lock (_gate)
             _keys.RemoveAll(key => key.Id == id);
+        return Task.CompletedTask;
+    }
+
+    public Task KeepDeviceKeyAsync(byte[] key, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            if (!_deviceKeys.Exists(kept => kept.Key.SequenceEqual(key)))
+                _deviceKeys.Insert(0, (key, time.GetUtcNow()));
+        }
+        return Task.CompletedTask;
+    }
+
+    public Task<IReadOnlyList<byte[]>> ReadDeviceKeysAsync(CancellationToken cancellationToken)
+    {
+        lock (_gate)
+            return Task.FromResult<IReadOnlyList<byte[]>>(_deviceKeys.ConvertAll(kept => kept.Key));
+    }
+
+    public Task RemoveDeviceKeysAsync(DateTimeOffset before, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+            _deviceKeys.RemoveAll(kept => kept.KeptAt < before);
         return Task.CompletedTask;
     }
 

@@ -14,12 +14,15 @@ namespace OrleansMl.Core.Federated.Devices;
 /// the claims and 16 bytes of their HMAC-SHA256 under <see cref="ClusterKeyMaterial.DeviceKey"/>, so any silo can verify it in microseconds
 /// without a database lookup. Thread-safe.
 /// </summary>
-/// <remarks>Rotating the cluster key and retiring the old one invalidates all tokens. Devices then register again with their secrets.</remarks>
+/// <remarks>Tokens outlast the automatic rotation of the cluster key. An operator's rotation invalidates them all.</remarks>
 public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
 {
     public const string DevicePrefix = "omld_";
 
     public const string EnrolmentPrefix = "omle_";
+
+    /// <summary>No device token or enrolment token is valid for longer.</summary>
+    public const int MaxDays = 365;
 
     private const byte DeviceKind = 1;
     private const byte TaskKind = 2;
@@ -164,7 +167,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
             ?? throw new UnavailableException(
                 "This silo has not loaded the cluster's keys yet; retry, or use another silo."
             );
-        Sign(key, bytes[..^MacBytes], bytes[^MacBytes..]);
+        Sign(key.DeviceKey, bytes[..^MacBytes], bytes[^MacBytes..]);
         return Base64Url.EncodeToString(bytes);
     }
 
@@ -178,26 +181,35 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
             || bytes[0] != kind
         )
             return false;
-        Span<byte> mac = stackalloc byte[MacBytes];
-        var ring = keys.Keys;
-        for (var i = 0; i < ring.Count; i++)
+
+        var token = bytes[..length];
+        var current = keys.Keys;
+        for (var i = 0; i < current.Count; i++)
         {
-            Sign(ring[i], bytes[..(length - MacBytes)], mac);
-            if (
-                CryptographicOperations.FixedTimeEquals(
-                    mac,
-                    bytes.Slice(length - MacBytes, MacBytes)
-                )
-            )
+            if (IsSigned(current[i].DeviceKey, token))
+                return true;
+        }
+
+        var kept = keys.KeptDeviceKeys;
+        for (var i = 0; i < kept.Count; i++)
+        {
+            if (IsSigned(kept[i], token))
                 return true;
         }
         return false;
     }
 
-    private static void Sign(ClusterKeyMaterial key, ReadOnlySpan<byte> data, Span<byte> mac)
+    private static bool IsSigned(ReadOnlySpan<byte> key, ReadOnlySpan<byte> token)
+    {
+        Span<byte> mac = stackalloc byte[MacBytes];
+        Sign(key, token[..^MacBytes], mac);
+        return CryptographicOperations.FixedTimeEquals(mac, token[^MacBytes..]);
+    }
+
+    private static void Sign(ReadOnlySpan<byte> key, ReadOnlySpan<byte> data, Span<byte> mac)
     {
         Span<byte> whole = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(key.DeviceKey, data, whole);
+        HMACSHA256.HashData(key, data, whole);
         whole[..MacBytes].CopyTo(mac);
     }
 
