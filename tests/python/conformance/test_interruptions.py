@@ -152,10 +152,11 @@ FOREIGN_RESPONSES = {
     "portal": Response(200, {"content-type": "text/html"}, b"<p>Welcome"),
     "checksum": error_response(422, "update_rejected", "checksum"),
 }
+# An SDK may sleep through a shorter Retry-After within the call.
 TRANSIENT_RESPONSES = {
-    "slow body": error_response(408, "timeout", headers={"retry-after": 20}),
+    "slow body": error_response(408, "timeout", headers={"retry-after": 300}),
     "slow body at release 0.8.0": error_response(408, "invalid_request"),
-    "busy": error_response(429, "overloaded", headers={"retry-after": 20}),
+    "busy": error_response(429, "overloaded", headers={"retry-after": 300}),
     "internal": error_response(500, "internal"),
     "proxy": Response(504, {}),
 }
