@@ -70,6 +70,7 @@ def soak(options: argparse.Namespace, logs: Path, cleanup: ExitStack) -> None:
     skills = [served_skill(client, table, f"{MODEL}@{version}") for version in months.champions]
     print(f"{sum(phone.updates_sent > 0 for phone in phones)} of {len(phones)} phones sent updates")
     print(f"skill on {table.test[USER].nunique()} unseen people: pooled {pooled:.4f}, champions {np.round(skills, 4)}")
+    print(f"the last job's version has {served_skill(client, table, f'{MODEL}@latest') / pooled:.1%} of the pooled skill")
     print(f"the last champion has {skills[-1] / pooled:.1%} of the pooled skill")
     require(skills[-1] >= MIN_SKILL_RATIO * pooled, f"expected at least {MIN_SKILL_RATIO:.0%}")
 

@@ -43,6 +43,7 @@ class Months:
         self._cohort = cohort
         self._token = api.post("federated/enrolments", {"expiresInSeconds": 365 * DAY_SECONDS})["token"]
         self._job: str | None = None
+        self._latest = 0
         self._was_killed = False
         self._late_since: dict[tuple[str | None, int], float] = {}
         self.champions: list[int] = []
@@ -86,10 +87,13 @@ class Months:
         self._api.post("federated/jobs", job)
 
     def _roll_back(self) -> None:
-        require(len(self.champions) > 1, "there is nothing to roll back, because the second job was not promoted")
-        self._api.put(f"models/{MODEL}/aliases/champion", {"version": self.champions[-2]})
-        self.champions.append(self.champions[-2])
-        print(f"day {ROLLBACK_DAY}: rolled back to version {self.champions[-1]}")
+        """If the second job was not promoted, an operator has just tried its version, and now undoes that."""
+        alias = f"models/{MODEL}/aliases/champion"
+        if len(self.champions) == 1:
+            self._api.put(alias, {"version": self._latest})
+        self._api.put(alias, {"version": self.champions[0], "resume": True})
+        self.champions.append(self.champions[0])
+        print(f"day {ROLLBACK_DAY}: rolled back from version {self._latest} to {self.champions[0]}")
 
     def _idle(self, apps: list[tuple[Phone, Device]], day: int) -> None:
         """Without a job, a phone wakes once a night. It must then have the champion, and predict with its own columns."""
@@ -154,8 +158,9 @@ class Months:
         require(job["phase"] == "succeeded", f"{self._job} ended as {job['phase']}: {job.get('error')}")
         require(job["spec"].get("secure"), f"{self._job} did not mask its updates")
         promotion = job["promotion"]
+        self._latest = int(job["version"].split("@")[1])
         if promotion["promoted"]:
-            self.champions.append(int(job["version"].split("@")[1]))
+            self.champions.append(self._latest)
         require(self.champions, f"the first job was not promoted: {promotion.get('reason')}")
 
         failed = job["round"] - job["succeededRounds"] - job["measuredRounds"]
