@@ -248,6 +248,45 @@ public sealed class MeasurementTests(ITestOutputHelper output)
         Assert.True(scores.ConfidenceIntervals["mae_gain"].Low < 0);
     }
 
+    [Theory]
+    [InlineData(5)]
+    [InlineData(20)]
+    public void The_intervals_of_a_number_cover_its_metrics_and_are_narrow_in_a_generous_range(
+        int reach
+    )
+    {
+        const double Step = 1.0 / (1 << 15);
+        var plan = Sum(Binary with { Classes = [], Bins = 0, Min = -reach, Max = reach }, []).Plan;
+
+        AssertCoverage(random =>
+        {
+            var totals = new double[plan.Length];
+            for (var device = 0; device < 200; device++)
+            {
+                var sums = new MeasurementSums(plan, examples: 1);
+                var predicted = Normal();
+                sums.AddOutputs(
+                    predicted + Normal(),
+                    [
+                        [predicted],
+                    ]
+                );
+                foreach (var (i, value) in sums.ToValues().Index())
+                    totals[i] += Step * Math.Round(value / Step);
+            }
+
+            var scores = MeasuredEvaluation
+                .Compute(new(plan, totals, 200, 0) { Resolution = Step })
+                .Own;
+            Assert.InRange(scores.Metrics["r2"] - scores.ConfidenceIntervals["r2"].Low, 0, 0.3);
+            return (scores.ConfidenceIntervals, new() { ["rmse"] = 1, ["r2"] = 0.5 });
+
+            double Normal() =>
+                Math.Sqrt(-2 * Math.Log(1 - random.NextDouble()))
+                * double.CosPi(2 * random.NextDouble());
+        });
+    }
+
     private static Evaluation EvaluateExactly(
         DeviceScoring scoring,
         (double Target, double Output)[] rows

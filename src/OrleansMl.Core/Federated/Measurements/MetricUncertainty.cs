@@ -28,7 +28,7 @@ internal sealed class MetricUncertainty(MeasuredSums sums, MeasuredModel model)
             var values = sums.Values;
 
             // Small errors are rounded away when they are squared. Nothing then shows that a device's examples differ.
-            if (sums.Noise == 0 && values[model.At + ScoreSquared] < sums.Devices * sums.Resolution)
+            if (IsRoundedAway(model.At + ScoreSquared))
                 return sums.Examples > 0 ? sums.ExamplesPerDevice : 1;
 
             var mean = sums.Values[model.At + Score] / Count;
@@ -49,6 +49,31 @@ internal sealed class MetricUncertainty(MeasuredSums sums, MeasuredModel model)
     /// <summary>The variance of the score's sum over independent examples. A correct class scores 1, and an error's square is its loss.</summary>
     private double ScoreVariance =>
         VarianceOf(model.At + Score, model.At + (model.Classes > 0 ? Score : Loss));
+
+    /// <summary>The variance of the loss's sum over independent examples. If the squared losses are rounded away, the errors count as normal.</summary>
+    private double LossVariance =>
+        Math.Max(
+            VarianceOf(model.At + Loss, model.At + LossSquares),
+            IsRoundedAway(model.At + LossSquares)
+                ? NormalVarianceOf(sums.Values[model.At + Loss])
+                : 0
+        );
+
+    /// <summary>The variance of the sum of a number's squared deviations. Devices send no fourth powers, so the errors' tail stands in.</summary>
+    private double TargetSquaresVariance
+    {
+        get
+        {
+            var moments = model.At + Outcomes + 1;
+            var squares = VarianceOf(moments, moments + 1);
+            var tail = LossVariance / NormalVarianceOf(sums.Values[model.At + Loss]);
+            var estimate =
+                NormalVarianceOf(squares) * (double.IsFinite(tail) ? Math.Max(1, tail) : 1);
+
+            // The scaled squares are at most 1, so their sum bounds the variance.
+            return Math.Min(estimate, Math.Max(0, sums.Values[moments + 1]));
+        }
+    }
 
     /// <summary>Returns the half-width of each metric's 95% interval.</summary>
     public double[] FindMargins()
@@ -86,19 +111,23 @@ internal sealed class MetricUncertainty(MeasuredSums sums, MeasuredModel model)
         double[] values = [.. sums.Values];
         values[Examples] += Draw(0);
         values[model.At + Score] += Draw(effect * ScoreVariance);
-        values[model.At + Loss] += Draw(
-            effect * VarianceOf(model.At + Loss, model.At + LossSquares)
-        );
+        values[model.At + Loss] += Draw(effect * LossVariance);
 
         var outcomes = model.At + Outcomes;
-        for (var i = outcomes; i < model.At + LengthOf(model.Scoring); i++)
+        if (model.Classes == 0)
         {
-            // A target's scaled squares are at most 1, so their sum bounds the variance of both of its moments.
-            var variance = model.Classes > 0 ? sums.Values[i] : VarianceOf(i, outcomes + 2);
-            values[i] += Draw(effect * Math.Max(0, variance));
+            values[outcomes + 1] += Draw(0);
+            values[outcomes + 2] += Draw(effect * TargetSquaresVariance);
+            return values;
         }
+
+        for (var i = outcomes; i < model.At + LengthOf(model.Scoring); i++)
+            values[i] += Draw(effect * Math.Max(0, sums.Values[i]));
         return values;
     }
+
+    private bool IsRoundedAway(int sum) =>
+        sums.Noise == 0 && sums.Values[sum] < sums.Devices * sums.Resolution;
 
     /// <summary>Is at least that of one example, so that a perfect score on few examples still has an interval.</summary>
     private double VarianceOf(int sum, int squares) =>
@@ -106,6 +135,9 @@ internal sealed class MetricUncertainty(MeasuredSums sums, MeasuredModel model)
             model.Classes > 0 && sum == squares ? 1 : 0,
             sums.Values[squares] - (sums.Values[sum] * sums.Values[sum] / Count)
         );
+
+    /// <summary>Returns the variance of a sum of the squares of normal values.</summary>
+    private double NormalVarianceOf(double squares) => 2 * squares * squares / Count;
 
     private double Draw(double samplingVariance)
     {
