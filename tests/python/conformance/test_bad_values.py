@@ -63,7 +63,7 @@ def test_one_extreme_value_does_not_ruin_the_model(fleet, silo, start, is_secure
     tables[0].loc[0, ["minutes", "opened"]] = [MILLISECONDS_PER_DAY, False]
     phones = [fleet.phone(examples(table), process=n) for n, table in enumerate(tables)]
     model = {"start": start, "register_as": fleet.name}
-    fleet.submit(4, rounds=3, model=model, work={}, strategy={"type": "adaptive"}, secure={"enabled": is_secure})
+    fleet.submit(4, rounds=3, model=model, work={}, secure={"enabled": is_secure})
 
     with ThreadPoolExecutor(len(phones)) as pool:
         for _ in range(3):

@@ -6,6 +6,9 @@ public sealed record EvaluationBasis(EvaluatedDevices Devices)
     /// <summary>Whether the job continues what devices have learned, so that a small gain may only be the quirks of today's devices.</summary>
     public bool IsContinued { get; init; }
 
+    /// <summary>The job's examples over its start's. A model that has seen more is more often better, and needs less evidence.</summary>
+    public double Growth { get; init; } = 1;
+
     /// <summary>Whether the scored weights ignore the job's new inputs.</summary>
     public bool IsWithoutNew { get; init; }
 

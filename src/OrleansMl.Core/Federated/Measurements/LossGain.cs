@@ -43,8 +43,9 @@ internal sealed record LossGain(string Metric, double Reference, double Measured
         Measured - Math.Min(MarginOf(Optimism), Reversal * Math.Max(0, Measured));
 
     /// <summary>Explains why the model is not evidently better, or returns null.</summary>
-    public string? FindDoubt(EvaluatedDevices devices) =>
-        MarginOf(devices is EvaluatedDevices.Seen ? Optimism : Chance) is var margin
+    public string? FindDoubt(EvaluationBasis basis) =>
+        MarginOf((basis.Devices is EvaluatedDevices.Seen ? Optimism : Chance) / basis.Growth)
+            is var margin
         && Measured > margin
             ? null
             : $"the devices do not show that the version is better for other people than the one that it would replace: its {Metric} gains {Measured:G3} on their examples, and needs more than {margin:G3}. Evaluate on more devices, or set 'promotion.if: any' to let the rules decide alone";

@@ -67,7 +67,7 @@ public sealed record MeasuredEvaluation(
             return new(Rename(own), compared, notes) { Objection = gain?.FindHarm() };
         return new(own, compared, notes)
         {
-            Objection = basis.IsContinued ? gain?.FindDoubt(basis.Devices) : null,
+            Objection = basis.IsContinued ? gain?.FindDoubt(basis) : null,
         };
     }
 

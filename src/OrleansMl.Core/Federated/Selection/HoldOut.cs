@@ -32,8 +32,11 @@ public sealed record HoldOut(DeviceGroup Group, long HeldOut, long Others)
 
         // The privacy noise is calibrated for the whole cohort.
         return HeldOut >= Math.Max(MinDevices, spec.Privacy is null ? 0 : places)
-            && Others >= places + ((long)cohort.SitOutRounds * cohort.Size);
+            && Others >= places + (cohort.SitOutRounds * SitOuts.PerRound(spec));
     }
+
+    /// <summary>Checks whether an evaluation needs over a third of the held-out devices. After a wave of uninstalls, it would wait for days.</summary>
+    public bool IsScarce(FederatedSpec spec) => 3L * Shrink(spec).Quorum > HeldOut;
 
     /// <summary>Returns the cohort of an evaluation, for which only a fraction of the arriving devices is eligible.</summary>
     public CohortSpec Shrink(FederatedSpec spec)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Federated.Packaging;
@@ -82,6 +83,27 @@ public sealed record AddedFeatures(
 
         static InvalidInputException Reject(string problem) =>
             new($"model.input_features: {problem}");
+    }
+
+    /// <summary>Rejects a new input that hardly any app collects yet. Its weights would fit and reveal a few people, and no evaluation would notice.</summary>
+    /// <exception cref="InvalidInputException">The statistics show only missing values for a new input.</exception>
+    public void RequireDevices(TableFeatures features, FederatedStatistics? statistics)
+    {
+        // With privacy, the noise hides both the counts and those people.
+        if (statistics is not { CountMargin: 0, Examples: > 0 })
+            return;
+
+        var rare = features.Inputs.FirstOrDefault(input =>
+            Inputs.Contains(input.Name)
+            && statistics.Columns.Any(each =>
+                each.Column.Name == (input.Column ?? input.Name)
+                && each.Missing >= statistics.Examples
+            )
+        );
+        if (rare is not null)
+            throw new InvalidInputException(
+                $"model.input_features: the statistics do not show {Disclosure.MinDevices} devices that have the new input '{rare.Name}', so a few people would decide its weights. Check its name. Otherwise submit a new job without it, with a larger cohort.size, or once more apps collect it."
+            );
     }
 
     /// <summary>Returns the sentence that says what is new, if anything is.</summary>

@@ -44,7 +44,7 @@ internal sealed class ColumnDistribution
     private const double ThinTailFactor = 2.5;
 
     /// <summary>In scales. Hardly any target is further from the center.</summary>
-    private const double TargetReach = 20;
+    internal const double TargetReach = 20;
 
     private const int SampledQuantiles = 200;
 

@@ -19,6 +19,9 @@ public static class DeclaredModels
     /// <summary>A class that the statistics missed starts with the probability of this many examples.</summary>
     private const double PriorExamples = 0.5;
 
+    /// <summary>A stored range has single precision, which must not put its own ends outside it.</summary>
+    private const double RangeRounding = 1.0001;
+
     /// <param name="devices">The fewest devices that the statistics can come from.</param>
     public static DeclaredStart Create(
         TableFeatures features,
@@ -73,6 +76,30 @@ public static class DeclaredModels
             spec.Cohort.Quorum
         ).FindTargetRange();
         return spec with { Evaluation = evaluation with { TargetMin = min, TargetMax = max } };
+    }
+
+    /// <summary>Gives an evaluation without a range the one that was declared for the start's target, narrowed in the same way.</summary>
+    public static FederatedSpec InheritEvaluationRange(FederatedSpec spec, ModelPlan? start)
+    {
+        if (
+            spec.Evaluation is not { TargetMin: null } evaluation
+            || start?.Heads is not [{ ScaledRange: [var low, var high] } head]
+        )
+            return spec;
+
+        return spec with
+        {
+            Evaluation = evaluation with { TargetMin = Unscale(low), TargetMax = Unscale(high) },
+        };
+
+        double Unscale(double end) =>
+            (head.TargetOffset ?? 0)
+            + head.TargetShift
+            + (
+                head.TargetScale
+                * RangeRounding
+                * Math.Clamp(end, -ColumnDistribution.TargetReach, ColumnDistribution.TargetReach)
+            );
     }
 
     /// <summary>Returns the largest plan that any statistics could give.</summary>

@@ -13,10 +13,12 @@ internal sealed record HeldOutRound(DeviceGroup Group, long Devices, CohortSpec 
 {
     /// <summary>Returns null if all devices may take part in the job's next round, or in its open one if that opened now.</summary>
     /// <param name="declined">The check-ins that the latest round declined, if it has missed its quorum.</param>
+    /// <param name="hasFailed">Whether the latest round has failed.</param>
     public static async Task<HeldOutRound?> FindAsync(
         CohortDraws draws,
         FederatedJobState state,
         IReadOnlyDictionary<string, int>? declined,
+        bool hasFailed,
         CancellationToken cancellationToken
     )
     {
@@ -29,14 +31,12 @@ internal sealed record HeldOutRound(DeviceGroup Group, long Devices, CohortSpec 
             return null;
 
         // In some fleets, only a few chosen devices can evaluate.
-        if (
-            state.Round?.Group is { IsHeldOut: true }
-            && declined?.ContainsKey(UnmetRequirement.HeldOutExamples) is true
-        )
+        var wasHeldOut = state.Round?.Group is { IsHeldOut: true };
+        if (wasHeldOut && declined?.ContainsKey(UnmetRequirement.HeldOutExamples) is true)
             return null;
 
         var holdOut = await draws.CountHeldOutAsync(spec, group, cancellationToken);
-        if (!holdOut.Fits(spec))
+        if (!holdOut.Fits(spec) || (wasHeldOut && hasFailed && holdOut.IsScarce(spec)))
             return null;
 
         return state.IsEvaluationDue

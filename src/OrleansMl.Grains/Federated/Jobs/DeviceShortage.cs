@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -38,7 +39,7 @@ internal static class DeviceShortage
     {
         var cohort = spec.Cohort;
         var pause = Math.Min(cohort.SitOutRounds, spec.Stop.Rounds - 1);
-        var needed = ((long)pause * cohort.Size) + cohort.Quorum;
+        var needed = (pause * SitOuts.PerRound(spec)) + cohort.Quorum;
         return pause > 0 && cohort.Selection is not CohortSelection.Poisson && population < needed
             ? $"With 'sit_out_rounds: {cohort.SitOutRounds}', the job needs at least {needed:N0} eligible devices, and fewer were enrolled at the last count. It will stall unless more enrol."
             : null;
@@ -52,7 +53,10 @@ internal static class DeviceShortage
     {
         var cohort = spec.Cohort;
         var isFtrl = spec.Privacy is { Mechanism: NoiseMechanism.Ftrl };
-        var pause = Math.Min(cohort.SitOutRounds - 1, (eligible - cohort.Quorum) / cohort.Size);
+        var pause = Math.Min(
+            cohort.SitOutRounds - 1,
+            (eligible - cohort.Quorum) / SitOuts.PerRound(spec)
+        );
         if (eligible < cohort.Quorum || (isFtrl && pause < 1))
             return "Enrol more devices, or cancel the job, which registers its latest weights.";
 

@@ -112,7 +112,7 @@ internal sealed partial class FederatedJobGrain
             return FederatedSpecs.AreSame(existing, spec)
                 ? _rounds.CreateSnapshot()
                 : throw new ConflictException(
-                    $"Federated job '{Job}' already exists with a different definition. Choose another name, or change the existing job."
+                    $"Federated job '{Job}' already exists with a different definition. Choose another name, or change the existing job if it has not ended."
                 );
 
         RequireUnusedName();

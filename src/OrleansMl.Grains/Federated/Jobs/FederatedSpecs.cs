@@ -48,7 +48,8 @@ internal static class FederatedSpecs
 
     /// <summary>Compares two specs by name and document text, since an alias may resolve differently between two attempts.</summary>
     public static bool AreSame(FederatedSpec one, FederatedSpec other) =>
-        one.Name == other.Name && one.Config == other.Config;
+        one.Name == other.Name
+        && one.Config.ReplaceLineEndings() == other.Config.ReplaceLineEndings();
 
     /// <summary>Rejects changes to settings that are fixed after submission.</summary>
     /// <param name="state">The job's state.</param>

@@ -41,6 +41,8 @@ internal static class MissedQuorum
     {
         var plan = state.Round!;
         var cohort = state.Spec!.Cohort;
+        if (plan.Group is { IsHeldOut: true })
+            yield return "The round is an evaluation, in which only the held-out devices take part.";
         if (reports.Refused.Count > 0)
             yield return $"Updates were rejected: {string.Join(", ", reports.Refused.Select(reason => $"{reason.Value:N0} for '{reason.Key}'"))}.";
         if (FederatedNotes.DescribeDeclined(reports.Declined) is { } declined)

@@ -86,6 +86,7 @@ internal sealed class RoundEligibility(
                 draws,
                 host.State,
                 progress.DeviceReports.Declined,
+                hasFailed: false,
                 cancellationToken
             )
                 is null;

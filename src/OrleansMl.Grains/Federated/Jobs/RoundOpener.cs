@@ -46,10 +46,12 @@ internal sealed class RoundOpener(
                     .SelectMany(packed => DeviceNumbers.Unpack(packed.Span))
                     .ToHashSet()
                 : [];
+        var failed = state.LastRound is { Phase: RoundPhase.Failed } last ? last : null;
         var held = await HeldOutRound.FindAsync(
             draws,
             state,
-            state.LastRound is { Phase: RoundPhase.Failed } failed ? failed.Declined : null,
+            failed?.Declined,
+            hasFailed: failed is not null,
             cancellationToken
         );
         await draws.RefundAsync(spec, round, cancellationToken);

@@ -63,6 +63,7 @@ internal sealed class RoundMeasurement(RoundFiles files)
                 IsContinued =
                     request.Prior is not null
                     && Math.Max(request.Population, updates) >= HoldOut.MinFleet,
+                Growth = request.Prior?.FindGrowth(request.Trained) ?? 1,
                 IsWithoutNew = round.IsWithoutNew,
                 Distance = distance,
             }

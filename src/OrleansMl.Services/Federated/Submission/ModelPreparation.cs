@@ -71,13 +71,15 @@ internal sealed class ModelPreparation(
                 Layout = await StoreLayoutAsync(previous.Model, cancellationToken),
             };
 
+        var added = StartCheck.FindAdded(spec, plan);
+        added?.RequireDevices(TableFeatures.Of(spec.Model)!, request.Statistics);
+
         var (package, notes) = await graphs.BuildAsync(
             spec,
             requiresGraph,
             cancellationToken,
             request.Statistics
         );
-        var added = StartCheck.FindAdded(spec, plan);
         notes = [.. notes, .. added?.Describe() ?? [], .. NewtonRules.Suggest(spec, plan)];
 
         // A job that gets its graph only when it is resumed has been training the version's own weights file.
@@ -119,13 +121,16 @@ internal sealed class ModelPreparation(
             RequiresGraph = requiresGraph,
             Statistics = statistics,
             Scoring = await scoring.PrepareAsync(
-                DeclaredModels.NarrowEvaluation(spec, request.Statistics),
+                DeclaredModels.InheritEvaluationRange(
+                    DeclaredModels.NarrowEvaluation(spec, request.Statistics),
+                    plan
+                ),
                 package,
                 request.Statistics,
                 cancellationToken
             ),
             Added = added,
-            Prior = await priors.FindAsync(version, added, cancellationToken),
+            Prior = await priors.FindAsync(spec, version, added, cancellationToken),
             Notes = unmatched is null ? notes : [.. notes, unmatched],
         };
     }

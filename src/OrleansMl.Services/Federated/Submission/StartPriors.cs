@@ -1,27 +1,44 @@
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Federated.Tables;
+using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Publishing;
 
 namespace OrleansMl.Services.Federated.Submission;
 
-/// <summary>Finds how much a job's start version has learned from devices.</summary>
+/// <summary>Finds how much a job's start version has learned.</summary>
 internal sealed class StartPriors(IGrainFactory grains)
 {
-    /// <summary>Returns null if only the job's own examples count, as for a version from the cluster, whose rows may be synthetic.</summary>
+    /// <summary>Returns null if only the job's own examples count.</summary>
     public async Task<NewtonPrior?> FindAsync(
+        FederatedSpec spec,
         ModelVersionSnapshot? start,
         AddedFeatures? added,
         CancellationToken cancellationToken
     )
     {
-        // Without a prior, nothing would hold the predictions for apps that lack a new input.
-        if (start?.Lineage.Source?.StartsWith("federated/", StringComparison.Ordinal) is not true)
-            return added is { Inputs.Count: > 0 } ? new(Examples: null) : null;
+        if (start is null)
+            return null;
 
-        var published = await grains
-            .GetGrain<IDeviceVersionGrain>($"{start.Id}")
-            .GetAsync(cancellationToken);
-        return new(published.Files?.Examples);
+        if (start.Lineage.Source?.StartsWith("federated/", StringComparison.Ordinal) is true)
+        {
+            var published = await grains
+                .GetGrain<IDeviceVersionGrain>($"{start.Id}")
+                .GetAsync(cancellationToken);
+            return new(published.Files?.Examples);
+        }
+
+        // Without a strong prior, nothing would hold the predictions for apps that lack a new input.
+        if (added is { Inputs.Count: > 0 })
+            return new(Examples: null);
+
+        return
+            Newton.VariantOf(spec) is NewtonVariant.Plain
+            && !PackageStarts.IsUntrained(start)
+            && start.Evaluations.FirstOrDefault(each => each.Split == "train") is { } trained
+            ? NewtonPrior.OfCentralRows(trained.Examples)
+            : null;
     }
 }

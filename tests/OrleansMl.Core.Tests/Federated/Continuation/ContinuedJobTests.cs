@@ -1,4 +1,8 @@
 using OrleansMl.Contracts;
+using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Measurements;
+using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Federated.Tables;
 
 namespace OrleansMl.Core.Tests.Federated.Continuation;
 
@@ -47,6 +51,26 @@ public sealed class ContinuedJobTests
             0,
             1.02 * champion.Loss(unseen)
         );
+    }
+
+    [Theory]
+    [InlineData("z")]
+    [InlineData("kind")]
+    public void A_new_input_needs_five_devices(string column)
+    {
+        var table = People(30, (row, _) => (double)row["x"]);
+        var champion = new TableJob(table.Declare(["x"]), table.People).Model;
+
+        TableJob Continue(int updated) =>
+            new(
+                table.Declare(["x", column]),
+                [.. table.People.Select((each, i) => i < updated ? each : each.Without(column))],
+                champion
+            );
+
+        var error = Assert.Throws<InvalidInputException>(() => Continue(updated: 4));
+        Assert.Contains($"the new input '{column}'", error.Message);
+        Assert.Equal([column], Continue(updated: 5).Added.Inputs);
     }
 
     [Fact]
@@ -99,6 +123,65 @@ public sealed class ContinuedJobTests
         );
         Assert.True(months.Average(month => month.Reported) < 0);
         Assert.InRange(months.Count(month => month is { IsPromoted: true, Kept: > 0 }), 0, 2);
+    }
+
+    [Fact]
+    public void A_continued_number_is_evaluated_in_the_range_that_its_first_job_declared()
+    {
+        var table = new PeopleTable(
+            "fares",
+            Enumerable.Range(0, 30).Select(i => new[] { Row(i), Row(i + 30) })
+        );
+        var plan = new TableJob(table.Declare(table.Inputs), table.People).Model.Plan;
+        var spec = FederatedDocument
+            .Parse(
+                "name: fares\nmodel: { start: fares }\nevaluation: { source: devices }\nstop: { rounds: 1 }"
+            )
+            .Resolve(start: null, dataset: null, "tester");
+
+        var evaluation = DeclaredModels.InheritEvaluationRange(spec, plan).Evaluation!;
+
+        Assert.InRange(evaluation.TargetMin!.Value, 99.9, 100);
+        Assert.InRange(evaluation.TargetMax!.Value, 159, 159.1);
+
+        static Dictionary<string, object> Row(double x) => new() { ["x"] = x, ["y"] = 100 + x };
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(4, true)]
+    public void A_model_that_has_seen_more_examples_needs_less_evidence(
+        double growth,
+        bool isPromoted
+    )
+    {
+        var gain = new LossGain("log_loss", Reference: 0.6, Measured: 0.01, People: 20);
+
+        var doubt = gain.FindDoubt(new(EvaluatedDevices.Unseen) { Growth = growth });
+
+        Assert.Equal(isPromoted, doubt is null);
+    }
+
+    [Fact]
+    public void Central_rows_steady_a_small_fleet_and_give_way_to_a_large_one_that_differs()
+    {
+        var central = People(400, (row, _) => (double)row["x"]);
+        var features = central.Declare(central.Inputs);
+        var start = new TableJob(features, central.People).Model with
+        {
+            Examples = NewtonPrior.OfCentralRows(100_000).Examples!.Value,
+        };
+        var same = People(300, (row, _) => (double)row["x"], seed: 1).People;
+        var other = People(500, (row, _) => (double)row["z"], seed: 2).People;
+
+        double Loss(IReadOnlyList<Person> people, int devices, bool hasPrior) =>
+            new TableJob(features, [.. people.Take(devices)], start, hasPrior).Model.Loss(
+                people.Skip(devices)
+            );
+
+        var before = start.Loss(same.Skip(6));
+        Assert.True(Loss(same, 6, true) - before < (Loss(same, 6, false) - before) / 2);
+        Assert.InRange(Loss(other, 200, true), 0, 1.01 * Loss(other, 200, false));
     }
 
     [Fact]

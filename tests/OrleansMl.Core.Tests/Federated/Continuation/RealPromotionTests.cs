@@ -17,9 +17,6 @@ public sealed class RealPromotionTests(ITestOutputHelper output)
             ["rwm5yr", "id", "docvis", "hospvis age hhninc educ", "female outwork kids"],
             ["Tuna", "Tuna.hid", "Tuna.choice", "price.skw price.cosw price.sko price.coso", ""],
             ["airfare", "id", "fare", "dist passen bmktshr", "year"],
-        ],
-        ["final"] =
-        [
             ["Contraception", "district", "use", "age", "livch urban"],
             ["wagepan", "nr", "lwage", "educ exper hours", "black married union"],
             ["Hsb82", "school", "mAch", "ses", "minrty sx sector"],
@@ -31,6 +28,26 @@ public sealed class RealPromotionTests(ITestOutputHelper output)
                 "disp.nabisco",
             ],
             ["Males", "nr", "union", "school exper wage", "ethn maried"],
+        ],
+        ["final"] =
+        [
+            ["egsingle", "childid", "math", "year size lowinc mobility", "female black hispanic"],
+            ["PSID7682", "id", "wage", "experience weeks education", "occupation union gender"],
+            [
+                "Catsup",
+                "id",
+                "choice",
+                "price.heinz41 price.heinz32 price.heinz28 price.hunts32",
+                "disp.heinz32",
+            ],
+            [
+                "Ketchup",
+                "Ketchup.hid",
+                "Ketchup.choice",
+                "price.heinz price.hunts price.delmonte price.stb",
+                "",
+            ],
+            ["guImmun", "comm", "immun", "pcInd81", "kid2p ethn momEd rural"],
         ],
     };
 
@@ -86,7 +103,7 @@ public sealed class RealPromotionTests(ITestOutputHelper output)
                 """
             )
         );
-        Assert.InRange(worse.Count(job => job.IsPromoted), 0, 5);
+        Assert.InRange(worse.Count(job => job.IsPromoted), 0, jobs.Count / 20);
     }
 
     private Outcome Run(PeopleTable table, int seed)

@@ -25,6 +25,7 @@ internal sealed class TableJob
     private readonly IReadOnlyList<Person> _trainers;
     private readonly IReadOnlyList<Person> _evaluators;
     private readonly Newton _newton;
+    private readonly NewtonPrior? _prior;
     private readonly double[] _memory;
     private RoundTotals _totals = null!;
 
@@ -54,9 +55,10 @@ internal sealed class TableJob
             ? Draw([.. groups[true]], holdOut.Shrink(_spec).Size)
             : Draw(fleet, size);
 
+        var statistics = Count(Draw(fleet, size));
         var declared = DeclaredModels.Create(
             TableFeatures.Of(_spec.Model)!,
-            Count(Draw(fleet, size)),
+            statistics,
             _spec.Cohort.Quorum
         );
         var plan = PlanFile.Read(declared.Plan);
@@ -73,6 +75,7 @@ internal sealed class TableJob
                 champion.Plan,
                 TableFeatures.Of(_spec.Model)!
             );
+            Added.RequireDevices(TableFeatures.Of(_spec.Model)!, statistics);
             plan = ModelGrowth.Plan(champion.Plan, plan.Inputs);
             var tensors = ModelGrowth.Widen(champion.Plan, plan, name =>
                 name == champion.Layout.Weights ? champion.Weights : champion.Biases
@@ -80,10 +83,10 @@ internal sealed class TableJob
             Start = new(plan, tensors[0], tensors[1]);
         }
 
-        var prior = champion is not null && hasPrior ? new NewtonPrior(champion.Examples) : null;
-        _newton = Newton.For(_spec, plan, UpdateLayout.Of(Start.Layout.Tensors), prior, Added);
+        _prior = champion is not null && hasPrior ? new NewtonPrior(champion.Examples) : null;
+        _newton = Newton.For(_spec, plan, UpdateLayout.Of(Start.Layout.Tensors), _prior, Added);
         _memory = new double[Start.Flatten().Length];
-        Model = Train() with { Examples = NewtonPrior.CountLearned(prior, _totals) };
+        Model = Train() with { Examples = NewtonPrior.CountLearned(_prior, _totals) };
     }
 
     public bool HoldsOut { get; }
@@ -209,6 +212,7 @@ internal sealed class TableJob
             new(HoldsOut ? EvaluatedDevices.Unseen : EvaluatedDevices.Seen)
             {
                 IsContinued = true,
+                Growth = _prior?.FindGrowth(_totals) ?? 1,
                 Distance = _newton.FindDistance(
                     _memory,
                     _totals,

@@ -5,7 +5,10 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
+using OrleansMl.Grains.Federated.Evaluations;
 using OrleansMl.Grains.Federated.Jobs;
+using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Grains.Tests.Federated.Jobs;
@@ -222,6 +225,42 @@ public sealed class RoundStateMachineTests
             new() { Declined = new Dictionary<string, int> { ["memory"] = 2 } }
         );
         Assert.Contains("devices that can finish its task", _host.Machine.CreateSnapshot().Error);
+    }
+
+    [Theory]
+    [InlineData(80, true)]
+    [InlineData(250, false)]
+    public async Task All_devices_evaluate_once_a_few_held_out_ones_have_missed_their_quorum(
+        int devices,
+        bool admitsAll
+    )
+    {
+        _host = new(Parse("evaluation: {source: devices}"));
+        for (byte device = 1; device <= devices; device++)
+            await EnrolAsync(device);
+        await PrepareAsync();
+        var trained = _host.State.Round!;
+        var state = _host.State with
+        {
+            IsEvaluationDue = true,
+            Round = trained with { Group = trained.Group! with { IsHeldOut = true } },
+        };
+        var draws = new CohortDraws(_host.Devices, ProjectTable.Empty);
+
+        Assert.NotNull(await HeldOutRound.FindAsync(draws, state, null, hasFailed: false, Token));
+        Assert.Equal(
+            admitsAll,
+            await HeldOutRound.FindAsync(draws, state, null, hasFailed: true, Token) is null
+        );
+    }
+
+    [Fact]
+    public void The_extra_devices_of_a_masked_round_sit_out_too()
+    {
+        var spec = Parse("cohort: {size: 10, sit_out_rounds: 2}") with { Secure = new() };
+
+        Assert.Contains("at least 34 eligible devices", DeviceShortage.Predict(spec, 33));
+        Assert.Null(DeviceShortage.Predict(spec with { Secure = null }, 33));
     }
 
     [Theory]

@@ -11,6 +11,24 @@ namespace OrleansMl.Core.Federated.Rounds.SecondOrder;
 [Alias("oml.NewtonPrior")]
 public sealed record NewtonPrior([property: Id(0)] double? Examples)
 {
+    /// <summary>Central rows may be synthetic, or of other people. This many steady a small fleet, and still let a larger one overrule them.</summary>
+    private const long MaxCentralRows = 300;
+
+    /// <summary>Whether the start has learned more examples than count.</summary>
+    [Id(1)]
+    public bool IsCapped { get; init; }
+
+    /// <summary>Returns the prior of a version that the cluster trained.</summary>
+    public static NewtonPrior OfCentralRows(long rows) =>
+        new(Math.Min(rows, MaxCentralRows)) { IsCapped = rows > MaxCentralRows };
+
+    /// <summary>Returns the job's examples over the start's, or 1 if either number is unknown.</summary>
+    /// <param name="totals">The job's latest training round, if it has a curvature.</param>
+    public double FindGrowth(RoundTotals? totals) =>
+        totals is not null && Examples is double earlier and > 0 && !IsCapped
+            ? CountDistinct(totals, totals.Step) / earlier
+            : 1;
+
     /// <summary>
     /// Returns the examples that a job's weights stand for. Devices that stay may show the same examples to every job, so the start's
     /// and the job's are averaged instead of added. Old examples then also fade.
