@@ -16,8 +16,11 @@ internal sealed record LossGain(string Metric, double Reference, double Measured
     private const double Chance = 0.5;
     private const double Optimism = 2;
 
-    /// <summary>A gain of this fraction of the loss is evident even on a handful of devices.</summary>
-    private const double MaxMargin = 0.15;
+    /// <summary>A promotion needs this many times the margin. On real tables, about one job in forty then promotes a worse model.</summary>
+    private const double Caution = 1.4;
+
+    /// <summary>No margin exceeds this fraction of the loss, so that a large change counts even on a handful of devices.</summary>
+    private const double MaxMargin = 0.2;
 
     /// <summary>What a model gains by fitting some people's quirks, it partly loses on other people.</summary>
     private const double Reversal = 1.3;
@@ -43,12 +46,14 @@ internal sealed record LossGain(string Metric, double Reference, double Measured
         Measured - Math.Min(MarginOf(Optimism), Reversal * Math.Max(0, Measured));
 
     /// <summary>Explains why the model is not evidently better, or returns null.</summary>
-    public string? FindDoubt(EvaluationBasis basis) =>
-        MarginOf((basis.Devices is EvaluatedDevices.Seen ? Optimism : Chance) / basis.Growth)
-            is var margin
-        && Measured > margin
+    public string? FindDoubt(EvaluationBasis basis)
+    {
+        var multiple = basis.Devices is EvaluatedDevices.Seen ? Optimism : Chance;
+        var margin = Caution * MarginOf(multiple / (basis.Growth * basis.Growth));
+        return Measured > margin
             ? null
             : $"the devices do not show that the version is better for other people than the one that it would replace: its {Metric} gains {Measured:G3} on their examples, and needs more than {margin:G3}. Evaluate on more devices, or set 'promotion.if: any' to let the rules decide alone";
+    }
 
     /// <summary>Explains why the model is clearly worse without its new inputs, or returns null.</summary>
     public string? FindHarm() =>

@@ -28,9 +28,6 @@ public sealed class RealPromotionTests(ITestOutputHelper output)
                 "disp.nabisco",
             ],
             ["Males", "nr", "union", "school exper wage", "ethn maried"],
-        ],
-        ["final"] =
-        [
             ["egsingle", "childid", "math", "year size lowinc mobility", "female black hispanic"],
             ["PSID7682", "id", "wage", "experience weeks education", "occupation union gender"],
             [
@@ -48,6 +45,20 @@ public sealed class RealPromotionTests(ITestOutputHelper output)
                 "",
             ],
             ["guImmun", "comm", "immun", "pcInd81", "kid2p ethn momEd rural"],
+        ],
+        ["final"] =
+        [
+            [
+                "Yogurt",
+                "id",
+                "choice",
+                "price.yoplait price.dannon price.hiland price.weight",
+                "feat.dannon",
+            ],
+            ["LaborSupply", "id", "lnhr", "lnwg age kids", "disab"],
+            ["InstEval", "s", "y", "studage lectage", "service dept"],
+            ["bdf", "schoolNR", "langPOST", "IQ.verb ses langPRET", "sex Minority"],
+            ["respiratory", "subject", "status", "age month", "treatment centre"],
         ],
     };
 
