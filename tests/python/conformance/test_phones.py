@@ -8,8 +8,11 @@ from functools import partial
 
 import numpy as np
 import onnx
+import pandas as pd
 import pytest
 from script_tasks import until
+
+import orleansml
 
 from .drivers import COMMANDS, SdkError
 from .fleet import COLUMNS, Fleet, accuracy, assert_predicts_as_served, contribute, follow, rows, version_of, without
@@ -145,10 +148,20 @@ def test_missing_values_and_a_target_in_words_reach_a_model(fleet):
     assert_predicts_as_served(fleet, old_app, name, without("idle_days", rows(9)))
 
 
-def test_old_app_versions_decline_or_skip_rows_and_the_job_counts_them(fleet, start):
+@pytest.fixture(scope="module")
+def complete(silo):
+    """A version whose training rows had every input, so that it needs them all."""
+    client = orleansml.Client(silo.url, silo.key)
+    client.import_dataset("kit-complete", pd.DataFrame(rows(0, 300)))
+    inputs = [{"name": each["name"], "type": "number" if "min" in each else "category"} for each in COLUMNS[:-1]]
+    features = {"input_features": inputs, "output_features": [{"name": "opened", "type": "binary"}]}
+    return client.train({"model": "kit-complete", "dataset": "kit-complete"} | features, progress=False).model
+
+
+def test_old_app_versions_decline_or_skip_rows_and_the_job_counts_them(fleet, complete):
     old = fleet.phone(without("idle_days", rows(9)))
     updated = [fleet.phone(rows(n, 59) + without("idle_days", rows(n, 1))) for n in range(3)]
-    fleet.submit(3, model=start)
+    fleet.submit(3, model={"start": str(complete), "register_as": fleet.name})
 
     def is_counted():
         return "idle_days" in old.take_part()["reason"] and "the column idle_days" in fleet.job().get("declined", {})

@@ -64,8 +64,9 @@ public static class FederatedRelay
             case ("POST", ["devices"]):
                 return await EnrolAsync(device, request, token);
             case ("POST", ["forget"]):
+                var warning = await device.ForgetAsync(token);
                 return RelayResponse.Json(
-                    new DeviceForgotten { Warning = await device.ForgetAsync(token) }
+                    new DeviceForgotten { Warning = warning is "" ? null : warning }
                 );
             case ("POST", ["check-in"]):
                 return RelayResponse.Json(

@@ -44,9 +44,9 @@ public interface IFederatedClientGrain : IGrainWithStringKey
     /// Erases the device's labels, history and updates, and denies its requests until <see cref="RejoinAsync"/>. Finished rounds keep
     /// their sums. The hash of the ID, the privacy spending and any block are kept for <c>OrleansMl:Federated:Devices:ForgottenDays</c>.
     /// </summary>
-    /// <returns>A warning if a round in progress can no longer leave out the device's update; otherwise null.</returns>
+    /// <returns>A warning if a round in progress can no longer leave out the device's update; otherwise an empty string.</returns>
     [Alias("Forget")]
-    Task<string?> ForgetAsync(CancellationToken cancellationToken);
+    Task<string> ForgetAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns a task, or how long the device must sleep. A request waits for a task for at most 15 seconds.</summary>
     [Alias("CheckIn")]

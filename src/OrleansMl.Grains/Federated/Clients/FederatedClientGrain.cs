@@ -89,13 +89,14 @@ internal sealed class FederatedClientGrain(
         );
     }
 
-    public async Task<string?> ForgetAsync(CancellationToken cancellationToken)
+    public async Task<string> ForgetAsync(CancellationToken cancellationToken)
     {
         try
         {
+            // Backends return this result from a route, where ASP.NET Core fails on a null string.
             return await FindAsync(cancellationToken) is { } row
-                ? await registry.ForgetAsync(row.Number, cancellationToken)
-                : null;
+                ? await registry.ForgetAsync(row.Number, cancellationToken) ?? ""
+                : "";
         }
         finally
         {
