@@ -102,7 +102,7 @@ def test_a_secure_job_without_central_rows_goes_from_statistics_to_a_promoted_ve
     assert scores["metrics"]["log_loss"] == pytest.approx(metrics.log_loss(test.churned, probabilities), abs=1e-4)
 
     shown = silo.oml("federated-job", "show", job["name"], key=key).stdout
-    assert f"statistics of {len(pooled)} examples" in shown
+    assert f"statistics of {len(pooled):,} examples" in shown
     assert "roc_auc" in shown
 
 
