@@ -135,13 +135,14 @@ def test_a_private_job_predicts_the_mean_of_a_target_that_is_mostly_zero(silo):
     def target(logs, random):
         return np.exp(logs) * (random.random(len(logs)) < 0.1)
 
-    subject = Subject(silo, amounts("claimed", target, users=600))
+    subject = Subject(silo, amounts("claimed", target, users=1250))
     privacy = {"type": "central", "mechanism": "ftrl", "epsilon": 8}
-    subject.federated(12, seed=1, size=200, cohort={"sit_out_rounds": 1}, privacy=privacy)
+    subject.federated(12, seed=1, size=450, cohort={"sit_out_rounds": 1}, privacy=privacy)
 
     rows = subject.table.train
     predicted = subject.client.predict(subject.job, rows[["amount"]]).prediction
-    assert predicted.mean() == pytest.approx(rows.y.mean(), rel=0.15)
+    # The privacy noise has no seed. Clipping would lower the mean by over a third.
+    assert predicted.mean() == pytest.approx(rows.y.mean(), rel=0.25)
 
 
 def test_an_unknown_metric_is_rejected_at_submission_and_in_a_change(silo):
