@@ -41,15 +41,6 @@ internal sealed partial class KafkaLink : IDisposable
                 or "auto.offset.reset"
                 or "enable.partition.eof";
 
-    /// <summary>Runs one of the client's blocking calls outside the silo's thread pool.</summary>
-    public static Task<T> RunBlockingAsync<T>(Func<T> call, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(
-            call,
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
-
     /// <param name="batches">Whether a request may carry several messages.</param>
     public IProducer<byte[]?, byte[]?> CreateProducer(bool batches)
     {

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using static System.FormattableString;
 using TopicPartition = Confluent.Kafka.TopicPartition;
 
@@ -90,7 +91,7 @@ internal sealed partial class KafkaReceiver(
     {
         using var consumer = link.CreateConsumer(reportsEnd: false);
         consumer.Assign(
-            await KafkaLink.RunBlockingAsync(
+            await DedicatedThread.RunAsync(
                 () => cursors.Select(pair => FindStart(consumer, pair.Key, pair.Value)).ToList(),
                 cancellationToken
             )

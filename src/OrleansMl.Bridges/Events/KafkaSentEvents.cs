@@ -2,6 +2,7 @@ using Confluent.Kafka;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using static System.FormattableString;
 
 namespace OrleansMl.Bridges.Events;
@@ -29,7 +30,7 @@ internal sealed partial class KafkaSentEvents(
         var topic = await link.DescribeAsync(route.KafkaTopic, cancellationToken);
         try
         {
-            return await KafkaLink.RunBlockingAsync(
+            return await DedicatedThread.RunAsync(
                 () => Search(route, first, topic.Partitions.Count, cancellationToken),
                 cancellationToken
             );

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using static System.FormattableString;
 using TopicPartition = Confluent.Kafka.TopicPartition;
 
@@ -113,7 +114,7 @@ internal sealed partial class KafkaSources(
         CancellationToken cancellationToken
     )
     {
-        var (isReached, record) = await KafkaLink.RunBlockingAsync(
+        var (isReached, record) = await DedicatedThread.RunAsync(
             () => Read(new TopicPartition(route.KafkaTopic, partition), offset),
             cancellationToken
         );

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 
 namespace OrleansMl.Connectors.Tables;
@@ -118,14 +119,7 @@ internal sealed class TableScoreWriter(
                 .Select(object?[] (row) => [.. row, ++number])
                 .Chunk(RowsPerBatch)
                 .GetEnumerator();
-            while (
-                await Task.Factory.StartNew(
-                    batches.MoveNext,
-                    cancellationToken,
-                    TaskCreationOptions.LongRunning,
-                    TaskScheduler.Default
-                )
-            )
+            while (await DedicatedThread.RunAsync(batches.MoveNext, cancellationToken))
                 yield return batches.Current;
         }
     }

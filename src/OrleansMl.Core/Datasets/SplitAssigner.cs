@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Datasets;
 
@@ -29,7 +30,7 @@ public sealed class SplitAssigner
     {
         Check(policy);
         _kind = policy.Kind;
-        _seed = Mix((ulong)policy.Seed);
+        _seed = SplitMix64.Hash((ulong)policy.Seed);
         _test = testGiven ? 0 : policy.Test;
         _validation = policy.Validation;
         _position = (ulong)rowsBefore;
@@ -99,22 +100,13 @@ public sealed class SplitAssigner
         var position = _position++;
         if (_strata is not null)
             return _strata.Assign(stratum);
-        var u = ToUnit(_kind == SplitKind.Hash ? Mix(rowHash ^ _seed) : Mix(position + _seed));
+        var u = SplitMix64.ToUnit(
+            SplitMix64.Hash(_kind == SplitKind.Hash ? rowHash ^ _seed : position + _seed)
+        );
         if (u < _test)
             return DatasetSplits.Test;
         return u < _test + _validation ? DatasetSplits.Validation : DatasetSplits.Train;
     }
-
-    // The finalizer of SplitMix64 over a Weyl sequence: neighbouring inputs give unrelated outputs.
-    internal static ulong Mix(ulong z)
-    {
-        z = unchecked((z + 1) * 0x9E3779B97F4A7C15);
-        z = unchecked((z ^ (z >> 30)) * 0xBF58476D1CE4E5B9);
-        z = unchecked((z ^ (z >> 27)) * 0x94D049BB133111EB);
-        return z ^ (z >> 31);
-    }
-
-    internal static double ToUnit(ulong bits) => (bits >> 11) * (1.0 / (1UL << 53));
 
     private static void CheckShare(string key, double share)
     {

@@ -1,3 +1,5 @@
+using OrleansMl.Updates.Numbers;
+
 namespace OrleansMl.Core.Datasets;
 
 /// <summary>
@@ -50,8 +52,8 @@ internal sealed class StratifiedSplits
             return state;
         var hash = _seed;
         foreach (var c in stratum)
-            hash = SplitAssigner.Mix(hash ^ c);
-        var phase = _phases[(int)(SplitAssigner.Mix(hash) % (ulong)_phases.Count)];
+            hash = SplitMix64.Hash(hash ^ c);
+        var phase = _phases[(int)(SplitMix64.Hash(hash) % (ulong)_phases.Count)];
         state = phase with { Given = [.. phase.Given] };
         _byValue[stratum] = state;
         return state;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Learners;
 
@@ -30,7 +31,7 @@ internal readonly record struct KeyCorrection(
     public static double ToValue(double score, Link link) =>
         link switch
         {
-            Link.Logit => 1 / (1 + Math.Exp(-score)),
+            Link.Logit => Logits.Sigmoid(score),
             Link.Log => Math.Exp(Math.Clamp(score, -MaxLogarithm, MaxLogarithm)),
             _ => score,
         };

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Datasets;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Monitoring;
 
@@ -12,6 +12,6 @@ public static class CallSampling
         var hash = 14695981039346656037;
         foreach (var c in id)
             hash = unchecked((hash ^ c) * 1099511628211);
-        return (SplitAssigner.Mix(hash) >> 11) * (1.0 / (1UL << 53));
+        return (SplitMix64.Hash(hash) >> 11) * (1.0 / (1UL << 53));
     }
 }

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Monitoring;
 
@@ -162,7 +163,7 @@ public sealed class PayloadTable
     {
         var hash = (ulong)row;
         foreach (var c in id)
-            hash = SplitAssigner.Mix(hash ^ c);
+            hash = SplitMix64.Hash(hash ^ c);
         return hash;
     }
 }

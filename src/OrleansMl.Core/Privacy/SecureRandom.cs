@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Privacy;
 
@@ -24,7 +25,7 @@ public sealed class SecureRandom
     {
         for (var i = 0; i < values.Length; i += 2)
         {
-            var radius = deviation * Math.Sqrt(-2 * Math.Log(NextUniform()));
+            var radius = deviation * BoxMuller.Radius(NextUniform());
             var (sin, cos) = Math.SinCos(Math.Tau * NextUniform());
             values[i] = (float)(values[i] + (radius * sin));
             if (i + 1 < values.Length)

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Retraining.Reporting;
+using OrleansMl.Updates.Numbers;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Retraining;
@@ -146,7 +147,7 @@ public static class OutcomeBatches
 
     private static byte SplitOf((string Id, long Row) prediction) =>
         new SplitAssigner(new SplitPolicy()).Assign(
-            SplitAssigner.Mix(KeyHash.Of(prediction.Id) + (ulong)prediction.Row),
+            SplitMix64.Hash(KeyHash.Of(prediction.Id) + (ulong)prediction.Row),
             ""
         );
 

@@ -41,7 +41,7 @@ internal static class ParzenSampler
             ];
             values[dimension.Path] = dimension.ValueAt(
                 known.Count < beginning
-                    ? Next(ref random)
+                    ? random.NextDouble()
                     : Draw(places[..good], places[good..], ref random)
             );
         }
@@ -58,8 +58,8 @@ internal static class ParzenSampler
             var center = (int)random.NextBelow(good.Length + 1);
             var place =
                 center == good.Length
-                    ? Next(ref random)
-                    : good[center] + (Width(good) * Normal(ref random));
+                    ? random.NextDouble()
+                    : good[center] + (Width(good) * random.NextNormal());
             if (place is < 0 or >= 1)
                 continue;
             var gain = Math.Log(Density(good, place)) - Math.Log(Density(others, place));
@@ -95,10 +95,4 @@ internal static class ParzenSampler
             Breadth * deviation * Math.Pow(Math.Max(1, places.Length), -0.2)
         );
     }
-
-    private static double Next(ref SplitMix64 random) =>
-        (random.Next() >> 11) * (1.0 / (1UL << 53));
-
-    private static double Normal(ref SplitMix64 random) =>
-        Math.Sqrt(-2 * Math.Log(1 - Next(ref random))) * Math.Cos(2 * Math.PI * Next(ref random));
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Serving;
 
@@ -116,9 +117,7 @@ internal sealed class ProbeValues(ModelFileMetadata metadata, int seed)
         {
             ProbeKind.Known => _random.NextDouble(),
             ProbeKind.Digits => _random.Next(10),
-            // Box-Muller transform for a normal sample.
-            _ => Math.Sqrt(-2 * Math.Log(1 - _random.NextDouble()))
-                * Math.Cos(2 * Math.PI * _random.NextDouble()),
+            _ => BoxMuller.Normal(1 - _random.NextDouble(), _random.NextDouble()),
         };
 
     private long NextInteger(string datatype, ProbeKind kind, int rows) =>

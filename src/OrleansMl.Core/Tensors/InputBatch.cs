@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Tensors;
 
@@ -41,12 +42,7 @@ public sealed class InputBatch
     public Task<InputRows> ReadAsync(int[] rows, CancellationToken cancellationToken)
     {
         return _mapping.ReadsImageFiles
-            ? Task.Factory.StartNew(
-                ReadRows,
-                cancellationToken,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            )
+            ? DedicatedThread.RunAsync(ReadRows, cancellationToken)
             : Task.FromResult(ReadRows());
 
         InputRows ReadRows() => Read(rows);

@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 
@@ -32,14 +33,14 @@ internal static class MutualRegression
             }
             inverse[i][i] += ridge;
         }
-        var z = Multiply(Invert(inverse), x);
+        var z = Multiply(Matrices.Invert(inverse), x);
         var leverage = RowProducts(z, x);
         var first = 0;
         foreach (var column in columns)
         {
             var own = first..(first + column.Values.Count);
             first += column.Values.Count;
-            var left = Multiply(Invert([.. inverse[own].Select(row => row[own])]), z[own]);
+            var left = Multiply(Matrices.Invert([.. inverse[own].Select(row => row[own])]), z[own]);
             var ownLeverage = RowProducts(left, z[own]);
             for (var i = 0; i < left.Length; i++)
             {
@@ -68,24 +69,4 @@ internal static class MutualRegression
                 TensorPrimitives.MultiplyAdd<double>(aspects[i], row[i], sums, sums);
             return sums;
         });
-
-    // Gauss-Jordan, in place; a positive definite matrix needs no search for pivots.
-    private static double[][] Invert(double[][] matrix)
-    {
-        for (var i = 0; i < matrix.Length; i++)
-        {
-            var pivot = matrix[i][i];
-            matrix[i][i] = 1;
-            TensorPrimitives.Divide(matrix[i], pivot, matrix[i]);
-            for (var j = 0; j < matrix.Length; j++)
-            {
-                if (j == i)
-                    continue;
-                var factor = matrix[j][i];
-                matrix[j][i] = 0;
-                TensorPrimitives.MultiplyAdd<double>(matrix[i], -factor, matrix[j], matrix[j]);
-            }
-        }
-        return matrix;
-    }
 }

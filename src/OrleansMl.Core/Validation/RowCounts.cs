@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Numerics;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Validation;
 
@@ -286,7 +286,7 @@ public sealed class RowCounts
 
     private static ulong Mix(ulong hash, ulong value)
     {
-        hash = (hash ^ value) * 0x9E3779B97F4A7C15;
+        hash = (hash ^ value) * SplitMix64.Increment;
         return hash ^ (hash >> 32);
     }
 }

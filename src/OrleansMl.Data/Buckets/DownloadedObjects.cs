@@ -5,8 +5,8 @@ using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Lakes;
+using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets;
-using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Lakes.Delta;
 using static System.FormattableString;
 
@@ -72,7 +72,10 @@ internal sealed class DownloadedObjects(
         }
 
         ledger.Table = state;
-        var unread = await OffPool.RunAsync(() => ledger.Follow(current), cancellationToken);
+        var unread = await DedicatedThread.RunAsync(
+            () => ledger.Follow(current),
+            cancellationToken
+        );
         _notes.AddRange(table.Notes);
         AddFiles(
             await table.FetchAsync(
@@ -89,7 +92,7 @@ internal sealed class DownloadedObjects(
         CancellationToken cancellationToken
     )
     {
-        var selection = await OffPool.RunAsync(
+        var selection = await DedicatedThread.RunAsync(
             () => new ObjectSelection(folder.Name, listing, request, ledger),
             cancellationToken
         );

@@ -7,7 +7,6 @@ using OrleansMl.Core.Datasets.Lakes;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Images;
-using OrleansMl.Data.Datasets.Lakes;
 using static System.FormattableString;
 
 namespace OrleansMl.Data.Buckets;
@@ -72,7 +71,10 @@ internal sealed class ObjectLedger
         CancellationToken cancellationToken
     )
     {
-        var ledger = await OffPool.RunAsync(() => new ObjectLedger(request), cancellationToken);
+        var ledger = await DedicatedThread.RunAsync(
+            () => new ObjectLedger(request),
+            cancellationToken
+        );
         if (ledger is { RecordsSources: true, _unrecordedVersions: null })
             ledger._unrecordedVersions = await request.FindSyncedVersionsAsync(cancellationToken);
         return ledger;

@@ -4,6 +4,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Datasets.Splitting.Repeats;
+using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Parts;
@@ -48,11 +49,9 @@ internal sealed class DatasetImporter(
         var limits = options.Value;
         request = request with { Splits = SplitColumns.Resolve(request.Splits, request.AppendTo) };
         Check(request, limits);
-        var forecast = await Task.Factory.StartNew(
+        var forecast = await DedicatedThread.RunAsync(
             () => BoundaryForecast.Apply(request, limits, cancellationToken),
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
+            cancellationToken
         );
         var planned = request with { Splits = forecast };
         using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -79,11 +80,9 @@ internal sealed class DatasetShards(IArtifactStore store, IOptions<DataOptions> 
             options.Value.TemporaryDirectory ?? Path.GetTempPath()
         );
         var path = Path.Combine(directory.Path, "0.parquet");
-        var rows = await Task.Factory.StartNew(
+        var rows = await DedicatedThread.RunAsync(
             () => Write(path, schema, batches, statistics),
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
+            cancellationToken
         );
         await using var file = File.OpenRead(path);
         var stored = await store.PutAsync(file, cancellationToken);

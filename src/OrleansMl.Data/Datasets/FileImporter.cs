@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -16,11 +17,9 @@ internal sealed class FileImporter(IShardSink sink)
     )
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var reading = Task.Factory.StartNew(
+        var reading = DedicatedThread.RunAsync(
             () => run.Execute(stop.Token),
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
+            CancellationToken.None
         );
         try
         {

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using static System.FormattableString;
 
 namespace OrleansMl.Data.Datasets;
@@ -41,11 +42,9 @@ internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
             var path = lease.Path;
             var take = rows - read.Count;
             read.AddRange(
-                await Task.Factory.StartNew(
+                await DedicatedThread.RunAsync(
                     () => Read(path, manifest.Schema, skip, take).ToList(),
-                    cancellationToken,
-                    TaskCreationOptions.LongRunning,
-                    TaskScheduler.Default
+                    cancellationToken
                 )
             );
         }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
@@ -54,7 +55,7 @@ internal static class SoftmaxDualStep
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static double Omega(double x)
     {
-        var u = x > 1 ? x - Math.Log(x) : 1 / (1 + Math.Exp(-x));
+        var u = x > 1 ? x - Math.Log(x) : Logits.Sigmoid(x);
         for (var i = 0; i < OmegaIterations && x > SmallArgument; i++)
             u *= (1 + x - Math.Log(u)) / (1 + u);
         return u;

@@ -11,6 +11,7 @@ using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Gateway.Operations;
@@ -55,12 +56,7 @@ internal sealed class BundleImport(
         DatasetVersionId? history
     )
     {
-        await Task.Factory.StartNew(
-            () => BundleCheck.Run(bundle, engine),
-            Aborted,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
+        await DedicatedThread.RunAsync(() => BundleCheck.Run(bundle, engine), Aborted);
 
         if (history is { } dataset)
             await RequireHistoryAsync(dataset);

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Updates.Codecs;
@@ -90,11 +91,9 @@ internal sealed partial class WeightsDeltas(
             folder = spool.CreateFolder();
             var into = folder;
             // Takes seconds for a large model, so keep it off the thread pool.
-            var delta = await Task.Factory.StartNew(
+            var delta = await DedicatedThread.RunAsync(
                 () => Write(before.Path, after.Path, into),
-                CancellationToken.None,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
+                CancellationToken.None
             );
             LogCreated(from, to, delta.Bytes, bytes);
             if (delta.Bytes <= MaxSizeRatio * bytes)

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.ModelImport;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Tensors;
@@ -35,11 +36,9 @@ internal sealed class ModelImports(
     )
     {
         // Parsing, optimizing and running a graph is CPU work of seconds: never on the pool (invariant 4).
-        var (read, registration) = await Task.Factory.StartNew(
+        var (read, registration) = await DedicatedThread.RunAsync(
             () => Try(model, upload, target, options),
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
+            cancellationToken
         );
 
         registration = registration with
@@ -68,12 +67,7 @@ internal sealed class ModelImports(
     )
     {
         var sample = RequireSample(upload);
-        return await Task.Factory.StartNew(
-            Score,
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
+        return await DedicatedThread.RunAsync(Score, cancellationToken);
 
         ReadOnlyMemory<byte> Score()
         {
@@ -103,16 +97,14 @@ internal sealed class ModelImports(
     )
     {
         var sample = RequireSample(upload);
-        return Task.Factory.StartNew(
+        return DedicatedThread.RunAsync(
             () =>
             {
                 var (read, signature) = Read(upload, step.Folder.NextFile(), options);
                 var inputs = InSample(() => CheckSample(model, signature, sample));
                 return step.Derive(read.Path, inputs, cancellationToken);
             },
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
+            cancellationToken
         );
     }
 

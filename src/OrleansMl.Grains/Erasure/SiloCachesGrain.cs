@@ -1,8 +1,8 @@
 using Orleans.Placement;
+using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Erasure;
 using OrleansMl.Services.Monitoring;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Erasure;
 

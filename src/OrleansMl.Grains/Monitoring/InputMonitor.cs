@@ -8,8 +8,8 @@ using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.FirstTraffic;
 using OrleansMl.Core.Monitoring.Inputs;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Monitoring;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Grains.Monitoring;
 
@@ -313,7 +313,7 @@ internal sealed partial class InputMonitor(
                 var history = TrafficHistories.Find(state, plan)
                     ?? new TrafficLearning(plan).Begin();
                 if (open.Reference?.Traffic?.History != history)
-                    open.Reference = await ScoringCalls.OffPoolAsync(
+                    open.Reference = await DedicatedThread.RunAsync(
                         () => InputReferences.Learn(plan, history),
                         cancellationToken
                     );
@@ -352,7 +352,7 @@ internal sealed partial class InputMonitor(
         var profile = open.Profile;
         var block = InputSamples.ToColumns(profile.Sampling!, stream.Pending!);
         var memory = stream.Memory?.Count == block.Length ? stream.Memory : null;
-        var findings = await ScoringCalls.OffPoolAsync(
+        var findings = await DedicatedThread.RunAsync(
             () => detector.Check(traffic?.ToCodes(block) ?? block, memory),
             cancellationToken
         );

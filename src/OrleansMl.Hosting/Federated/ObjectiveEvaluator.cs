@@ -4,7 +4,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
-using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Services.Scoring;
@@ -34,12 +34,7 @@ internal sealed class ObjectiveEvaluator(
             foreach (var shard in dataset.Shards)
                 files.Add(await artifacts.AcquireAsync(shard.Artifact, cancellationToken));
 
-            return await Task.Factory.StartNew(
-                Score,
-                cancellationToken,
-                TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
-                TaskScheduler.Default
-            );
+            return await DedicatedThread.RunAsync(Score, cancellationToken);
         }
         finally
         {

@@ -6,6 +6,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
@@ -59,12 +60,7 @@ internal sealed class OnnxRoundEvaluator(
         {
             foreach (var shard in dataset.Shards)
                 files.Add(await artifacts.AcquireAsync(shard.Artifact, cancellationToken));
-            return await Task.Factory.StartNew(
-                Score,
-                cancellationToken,
-                TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
-                TaskScheduler.Default
-            );
+            return await DedicatedThread.RunAsync(Score, cancellationToken);
         }
         finally
         {

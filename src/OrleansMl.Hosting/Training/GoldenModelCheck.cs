@@ -1,7 +1,7 @@
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Hosting.Training;
 
@@ -14,12 +14,7 @@ internal sealed partial class GoldenModelCheck(
     /// <inheritdoc/>
     public Task VerifyAsync(TrainingOutcome outcome, CancellationToken cancellationToken) =>
         // Large models take seconds to load, so stay off the thread pool.
-        Task.Factory.StartNew(
-            () => Verify(outcome),
-            cancellationToken,
-            TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
-            TaskScheduler.Default
-        );
+        DedicatedThread.RunAsync(() => Verify(outcome), cancellationToken);
 
     private void Verify(TrainingOutcome outcome)
     {

@@ -1,13 +1,12 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Datasets.Parts;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search.ModelTypes;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Features.Joins;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Backtests;
 

@@ -9,6 +9,7 @@ using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Models.Outputs;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
@@ -142,7 +143,7 @@ public sealed class ConfusionRows(
             using var batches = shards
                 .ReadRows(file.Path, dataset.Schema, first - start, long.MaxValue)
                 .GetEnumerator();
-            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+            while (await DedicatedThread.RunAsync(batches.MoveNext, cancellationToken))
             {
                 yield return (batches.Current, first);
                 first += batches.Current.Rows;

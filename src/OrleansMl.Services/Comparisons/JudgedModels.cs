@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Services.Scoring;
@@ -22,7 +23,7 @@ internal static class JudgedModels
             return null;
 
         using var lease = await artifacts.AcquireAsync(artifact, cancellationToken);
-        var file = await ScoringCalls.OffPoolAsync(
+        var file = await DedicatedThread.RunAsync(
             () => SafetensorsFile.Read(lease.Path),
             cancellationToken
         );
@@ -39,7 +40,7 @@ internal static class JudgedModels
         engine is not null
         && await ReadAsync(artifacts, version, cancellationToken)
             is { HoldsOutSplits: true, Model.IsEmpty: false } judged
-            ? await ScoringCalls.OffPoolAsync(
+            ? await DedicatedThread.RunAsync(
                 () => engine.Load(judged, version.Signature),
                 cancellationToken
             )
@@ -67,7 +68,7 @@ internal static class JudgedModels
     /// <summary>Returns calls that run a loaded fit instead of the served version.</summary>
     public static ScoringCalls WithSession(this ScoringCalls calls, IInferenceSession session) =>
         calls.WithModel(inputs =>
-            ScoringCalls.OffPoolAsync<IReadOnlyList<InferenceTensor>>(
+            DedicatedThread.RunAsync<IReadOnlyList<InferenceTensor>>(
                 () => session.Run(inputs, []),
                 CancellationToken.None
             )

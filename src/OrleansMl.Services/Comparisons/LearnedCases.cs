@@ -7,9 +7,9 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Labeling;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Training;
-using OrleansMl.Services.Scoring;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Services.Comparisons;
@@ -119,7 +119,7 @@ internal sealed class LearnedCases(
                 using var batches = shards
                     .ReadRows(file.Path, [column], 0, long.MaxValue)
                     .GetEnumerator();
-                while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+                while (await DedicatedThread.RunAsync(batches.MoveNext, cancellationToken))
                 {
                     var batch = batches.Current;
                     foreach (var row in select(batch, first))

@@ -261,7 +261,7 @@ public sealed class ModelComparer(
                 continue;
 
             using var file = await artifacts.AcquireAsync(range.File, cancellationToken);
-            var done = await ScoringCalls.OffPoolAsync(
+            var done = await DedicatedThread.RunAsync(
                 () => tally.Add(file.Path, range.Skip, range.Rows, predicted.Rows, predicted.Sides),
                 cancellationToken
             );
@@ -396,7 +396,7 @@ public sealed class ModelComparer(
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
             using var batches = shards.ReadRows(file.Path, read, 0, long.MaxValue).GetEnumerator();
-            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+            while (await DedicatedThread.RunAsync(batches.MoveNext, cancellationToken))
             {
                 var batch = batches.Current;
                 var columns = read.Zip(batch.Columns)

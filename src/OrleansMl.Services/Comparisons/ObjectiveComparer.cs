@@ -4,11 +4,11 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -141,7 +141,7 @@ internal sealed class ObjectiveComparer(
         var rows = new ObjectiveRows(objective);
         rows.Add(statistics);
         return (
-            await ScoringCalls.OffPoolAsync(rows.ToScores, cancellationToken),
+            await DedicatedThread.RunAsync(rows.ToScores, cancellationToken),
             objective.IsBatchLevel
         );
     }

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Validation;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Datasets;
 

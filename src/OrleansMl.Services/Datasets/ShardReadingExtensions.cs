@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Datasets;
 
@@ -18,7 +19,7 @@ internal static class ShardReadingExtensions
     )
     {
         using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-        await Task.Factory.StartNew(
+        await DedicatedThread.RunAsync(
             () =>
             {
                 foreach (
@@ -29,9 +30,7 @@ internal static class ShardReadingExtensions
                     read(batch);
                 }
             },
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
+            cancellationToken
         );
     }
 }

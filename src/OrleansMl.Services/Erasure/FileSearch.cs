@@ -2,7 +2,7 @@ using System.IO.Compression;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Services.Operations;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Erasure;

@@ -8,10 +8,10 @@ using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Topics;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Features;
 
@@ -392,7 +392,7 @@ public sealed class TopicTables(
         string[] names = [.. schema.Select(column => column.Name)];
         // Every batch then has flags for missing values, like those of events.
         DatasetColumn[] columns = [.. schema.Select(column => column with { Nullable = true })];
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => reader.ReadShard(file.Path, columns, names).ToList(),
             cancellationToken
         );

@@ -5,11 +5,11 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Labeling;
@@ -69,7 +69,7 @@ public sealed class LabelWork(
             stop
         );
 
-        var (model, labels) = await ScoringCalls.OffPoolAsync(
+        var (model, labels) = await DedicatedThread.RunAsync(
             () => Fit(resolved, all, human, stop),
             stop
         );

@@ -5,7 +5,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Models;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling;
 
@@ -34,7 +34,7 @@ public sealed class LabelingAnalyzer(HumanLabelReader humans, LabelingRowReader 
         var perFunction = function is null
             ? Math.Min(examples, MaxExamples / Math.Max(1, votes.Count))
             : examples;
-        var analysis = await ScoringCalls.OffPoolAsync(
+        var analysis = await DedicatedThread.RunAsync(
             () =>
                 Measure(
                     resolved,

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling;
 
@@ -100,7 +100,7 @@ public sealed class LabelingRowReader(
     )
     {
         using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-        await ScoringCalls.OffPoolAsync(
+        await DedicatedThread.RunAsync(
             () =>
             {
                 var first = 0;

@@ -6,7 +6,7 @@ using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Descriptors;
 using OrleansMl.Core.Monitoring.Distance;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Monitoring;
 
@@ -25,7 +25,7 @@ internal sealed class DistanceDetectors(ILocalArtifacts artifacts, IDatasetShard
         try
         {
             var rows = await SampleAsync(plan, cancellationToken);
-            return await ScoringCalls.OffPoolAsync(
+            return await DedicatedThread.RunAsync(
                 () => new DistanceDetector(plan, rows.Reference, rows.HeldOut),
                 cancellationToken
             );
@@ -51,7 +51,7 @@ internal sealed class DistanceDetectors(ILocalArtifacts artifacts, IDatasetShard
                 );
 
             var texts = await SampleAsync(plan, cancellationToken);
-            return await ScoringCalls.OffPoolAsync(
+            return await DedicatedThread.RunAsync(
                 () => DescriptorReference.OfTexts(plan, texts),
                 cancellationToken
             );
@@ -80,7 +80,7 @@ internal sealed class DistanceDetectors(ILocalArtifacts artifacts, IDatasetShard
         foreach (var shard in sample.Shards)
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-            await ScoringCalls.OffPoolAsync(() => Read(sample, file.Path), cancellationToken);
+            await DedicatedThread.RunAsync(() => Read(sample, file.Path), cancellationToken);
         }
 
         return sample.Rows;
@@ -104,7 +104,7 @@ internal sealed class DistanceDetectors(ILocalArtifacts artifacts, IDatasetShard
         foreach (var shard in sample.Shards())
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-            await ScoringCalls.OffPoolAsync(
+            await DedicatedThread.RunAsync(
                 () => sample.Add(shards.ReadRows(file.Path, [plan.Column], 0, long.MaxValue)),
                 cancellationToken
             );
@@ -137,7 +137,7 @@ internal sealed class DistanceDetectors(ILocalArtifacts artifacts, IDatasetShard
                 cancellationToken
             );
             rows.AddRange(
-                await ScoringCalls.OffPoolAsync(
+                await DedicatedThread.RunAsync(
                     () => Array.ConvertAll(hashes, hash => ImageDescriptors.Of(images.Read(hash))),
                     cancellationToken
                 )

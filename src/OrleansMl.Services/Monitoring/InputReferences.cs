@@ -6,6 +6,7 @@ using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Monitoring.FirstTraffic;
 using OrleansMl.Core.Monitoring.Inputs;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Scoring;
@@ -38,14 +39,14 @@ internal sealed class InputReferences(
         foreach (var (shard, skip, take) in history.ListRanges())
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-            var batches = await ScoringCalls.OffPoolAsync(
+            var batches = await DedicatedThread.RunAsync(
                 () => shards.ReadRows(file.Path, history.Columns, skip, take).ToList(),
                 cancellationToken
             );
             batches.ForEach(history.Add);
         }
 
-        var (detector, probe) = await ScoringCalls.OffPoolAsync(history.Build, cancellationToken);
+        var (detector, probe) = await DedicatedThread.RunAsync(history.Build, cancellationToken);
         return new(detector, probe);
     }
 

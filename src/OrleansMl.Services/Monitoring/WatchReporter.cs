@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Monitoring;
 
@@ -39,12 +39,7 @@ internal sealed partial class WatchReporter(
     {
         // Describing photos and texts is too slow for the thread pool (invariant 4).
         if (watcher.Versions.Any(version => version.Counter is not { Profile.Described.Count: 0 }))
-            await Task.Factory.StartNew(
-                watcher.Drain,
-                cancellationToken,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            );
+            await DedicatedThread.RunAsync(watcher.Drain, cancellationToken);
         else
             watcher.Drain();
         foreach (var version in watcher.Versions.ToList())

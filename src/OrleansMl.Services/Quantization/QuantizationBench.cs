@@ -3,13 +3,13 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Comparisons;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Quantization;
 

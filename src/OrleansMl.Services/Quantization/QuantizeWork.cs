@@ -8,12 +8,12 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Work;
 

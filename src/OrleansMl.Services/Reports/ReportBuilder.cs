@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Reports.Rows;
@@ -98,7 +98,7 @@ internal sealed partial class ReportBuilder(
             [data.Evaluated, data.Training],
             stop
         );
-        using var session = await ScoringCalls.OffPoolAsync(
+        using var session = await DedicatedThread.RunAsync(
             () =>
                 data.Selection.Judged is { } judged
                     ? runtime.Load(judged, version.Signature)
@@ -107,12 +107,12 @@ internal sealed partial class ReportBuilder(
         );
         if (data.Selection.Judged is { Model: var model })
             context = context with { OpenOnnx = () => new MemoryStream(model.ToArray()) };
-        context = await ScoringCalls.OffPoolAsync(
+        context = await DedicatedThread.RunAsync(
             () => new ReportScoring(data, general, time).Complete(context, session, images),
             stop
         );
         if (context is { NetworkObstacle: null, Plan: null or { Graph: not null } })
-            context = await ScoringCalls.OffPoolAsync(
+            context = await DedicatedThread.RunAsync(
                 () =>
                     AnalyzedGraphPlanner.Complete(
                         context,
@@ -188,12 +188,12 @@ internal sealed partial class ReportBuilder(
             ? await grains.GetGrain<ITrainingRunGrain>(id.Value).GetAsync(stop)
             : null;
         var isFromTrainingRun = version is { Lineage.Config: not null, Weights: not null };
-        var plan = isFromTrainingRun ? await ScoringCalls.OffPoolAsync(ReadPlan, stop) : null;
+        var plan = isFromTrainingRun ? await DedicatedThread.RunAsync(ReadPlan, stop) : null;
 
         var workerObstacle = worker is null ? "it is part of the full report (--full)" : null;
         var splitter =
             version.Pipeline is null && version.Signature.Inputs.Any(input => input.Preprocessed)
-                ? await ScoringCalls.OffPoolAsync(ReadSplitter, stop)
+                ? await DedicatedThread.RunAsync(ReadSplitter, stop)
                 : InputSplitter.None;
         var networkObstacle = plan switch
         {
@@ -266,7 +266,7 @@ internal sealed partial class ReportBuilder(
         {
             await progress(writers.Count);
             writers.Add(
-                await ScoringCalls.OffPoolAsync(
+                await DedicatedThread.RunAsync(
                     () => WriteSection(name, context, obstacle),
                     context.Stop
                 )

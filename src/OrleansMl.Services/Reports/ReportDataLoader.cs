@@ -4,13 +4,13 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Validation;
 using OrleansMl.Services.Comparisons;
-using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Reports;
@@ -110,7 +110,7 @@ internal sealed class ReportDataLoader(
                     "the training labels came from labeling functions, so the losses of training rows and held-out rows are not comparable",
             };
 
-        var rows = await ScoringCalls.OffPoolAsync(
+        var rows = await DedicatedThread.RunAsync(
             () => samples.ConvertAll(sample => sample.Label(schema, target, reader)),
             stop
         );
@@ -185,7 +185,7 @@ internal sealed class ReportDataLoader(
             stop
         );
         return sample.Parts.Count > 0
-            ? await ScoringCalls.OffPoolAsync(() => sample.ToRows(schema), stop)
+            ? await DedicatedThread.RunAsync(() => sample.ToRows(schema), stop)
             : throw new Contracts.InvalidInputException(
                 $"{dataset.Id} has no rows to evaluate in the split '{task.Split}'."
             );
@@ -328,9 +328,7 @@ internal sealed class ReportDataLoader(
             using var batches = shards.ReadRows(file.Path, read, skip, take).GetEnumerator();
             var isTiny = shard is { Bytes: <= MaxInlineBytes, Rows: <= MaxInlineRows };
             while (
-                isTiny
-                    ? batches.MoveNext()
-                    : await ScoringCalls.OffPoolAsync(batches.MoveNext, stop)
+                isTiny ? batches.MoveNext() : await DedicatedThread.RunAsync(batches.MoveNext, stop)
             )
             {
                 var batch = batches.Current;

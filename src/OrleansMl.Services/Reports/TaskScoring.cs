@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Reports.Tasks;
@@ -90,12 +91,12 @@ internal sealed class TaskScoring(
             MaxRows = context.Splitter.HasEncoders ? MaxGraphRows : int.MaxValue,
         };
         var rows = await LoadAsync(sample);
-        _session = await ScoringCalls.OffPoolAsync(
+        _session = await DedicatedThread.RunAsync(
             () => engine.Load(onnx, subject.Version.Signature),
             context.Stop
         );
         var task = new ServedTask(context, _session, inputs.Mapping, _columns) { Images = _images };
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => task.Score(rows, Selection.Split, general),
             context.Stop
         );
@@ -103,7 +104,7 @@ internal sealed class TaskScoring(
 
     private async Task<TaskRows> ScoreInGraphAsync()
     {
-        var scorer = await ScoringCalls.OffPoolAsync(
+        var scorer = await DedicatedThread.RunAsync(
             () => new ObjectiveScorer(context.OpenOnnx, subject.Dataset!.Schema),
             context.Stop
         );
@@ -131,7 +132,7 @@ internal sealed class TaskScoring(
                 "This task scores each row against the other rows, so the metrics of a sample are not comparable with those of the whole split."
             );
 
-        return await ScoringCalls.OffPoolAsync(() => ScoreInGraph(scorer, rows), context.Stop);
+        return await DedicatedThread.RunAsync(() => ScoreInGraph(scorer, rows), context.Stop);
     }
 
     private TaskRows ScoreInGraph(ObjectiveScorer scorer, ReportRows rows)
@@ -238,7 +239,7 @@ internal sealed class TaskScoring(
             Targets = new double[scored.Rows.Count],
             RowNumbers = new long[scored.Rows.Count],
         };
-        return new(rows, scores, await ScoringCalls.OffPoolAsync(scored.ToEvaluation, context.Stop))
+        return new(rows, scores, await DedicatedThread.RunAsync(scored.ToEvaluation, context.Stop))
         {
             Unsliced = _columns.Names,
             Shuffle = () =>

@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Changes;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Retraining;
 

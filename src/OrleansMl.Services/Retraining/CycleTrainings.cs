@@ -23,6 +23,13 @@ internal sealed class CycleTrainings(
     public Task CancelAsync(string id) =>
         AwaitedWork.CancelAsync(grains.GetGrain<ITrainingRunGrain>(id), time);
 
+    public Task<TrainingRunSnapshot> SubmitAsync(
+        StepCall call,
+        string id,
+        string yaml,
+        CancellationToken stop
+    ) => submission.SubmitAsync(yaml, id, call.By, priority: 0, reuse: false, _ => { }, stop);
+
     /// <summary>Waits for a training, and first submits it if it is new.</summary>
     /// <param name="write">Returns its configuration.</param>
     /// <exception cref="InvalidInputException">The training failed or was cancelled.</exception>
@@ -34,15 +41,7 @@ internal sealed class CycleTrainings(
     )
     {
         var submitted = await grains.GetGrain<ITrainingRunGrain>(id).GetAsync(stop)
-            ?? await submission.SubmitAsync(
-                await write(),
-                id,
-                call.By,
-                priority: 0,
-                reuse: false,
-                _ => { },
-                stop
-            );
+            ?? await SubmitAsync(call, id, await write(), stop);
         var run = await AwaitedWork.FinishAsync(grains, submitted, time, stop);
         return run is { Phase: TrainingRunPhase.Succeeded, Version: { } version }
             ? new(version.Version, run.Spec.Dataset.Version, $"{run.Id}")

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -14,7 +14,7 @@ internal sealed class ErasedOutcomes(Suppressions? suppressions = null)
         CancellationToken stop
     ) =>
         suppressions is not null && await suppressions.FindAsync(model, stop) is { } erased
-            ? await ScoringCalls.OffPoolAsync(
+            ? await DedicatedThread.RunAsync(
                 () =>
                     outcomes
                         .Where(row =>

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Leaks;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Monitoring;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Retraining;
 

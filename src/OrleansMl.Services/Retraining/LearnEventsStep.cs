@@ -1,12 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Flows;
-using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
-using static System.FormattableString;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -20,16 +17,15 @@ internal sealed class LearnEventsStep(
     TopicCycles topics,
     OutcomeDatasets datasets,
     IOutcomeRowStore store,
-    RunSubmission submission,
+    CycleTrainings trainings,
     TimeProvider time
 ) : RetrainingStep<CycleStepDocument>(time)
 {
     public override string Name => RetrainingFlow.LearnEvents;
 
-    public override IReadOnlyList<string> ResultFields => ["trained", "version", "run", "dataset"];
+    public override IReadOnlyList<string> ResultFields => TrainedFields;
 
-    public override Task CancelAsync(string id) =>
-        AwaitedWork.CancelAsync(grains.GetGrain<ITrainingRunGrain>(id), Time);
+    public override Task CancelAsync(string id) => trainings.CancelAsync(id);
 
     protected override async Task<StepResult> AttemptAsync(
         StepCall call,
@@ -45,12 +41,9 @@ internal sealed class LearnEventsStep(
             await cycles.KeepChampionAsync(model, call.By, stop);
             var cycle = await topics.CollectAsync(await topics.OpenAsync(model, stop), stop);
             if (cycle is not { Obstacle: null, HasNews: true })
-                return Describe(
-                    new { trained = false },
-                    [
-                        cycle.Obstacle
-                            ?? $"There were no new events to learn, so {cycle.Champion.Version.Id} stays.",
-                    ]
+                return NotTrained(
+                    cycle.Obstacle
+                        ?? $"There were no new events to learn, so {cycle.Champion.Version.Id} stays."
                 );
 
             note = await DescribeStartAsync(cycle, stop);
@@ -81,28 +74,11 @@ internal sealed class LearnEventsStep(
             stop
         );
 
-        // Someone has just chosen another version, perhaps to undo these very events.
         var (_, served) = await cycles.FindServedAsync(model, stop);
         if (served.Id.Version != stored.Progress.Champion)
-            return Describe(
-                new { trained = false },
-                [
-                    Invariant(
-                        $"Version {version.Version} is not judged, because version {served.Id.Version} became the champion meanwhile."
-                    ),
-                ]
-            );
+            return Superseded(version.Version, served.Id.Version);
 
-        return Describe(
-            new
-            {
-                trained = true,
-                version,
-                run = call.Id,
-                dataset,
-            },
-            [note, .. ended.Notes]
-        ) with
+        return Trained(version, call.Id, dataset, [note, .. ended.Notes]) with
         {
             By = $"run/{call.Id}",
         };
@@ -144,14 +120,6 @@ internal sealed class LearnEventsStep(
             stop
         );
         var yaml = CycleConfigs.OfEvents(cycle.Champion, cycle.Rows.Id, cycle.Start?.Id);
-        return await submission.SubmitAsync(
-            yaml,
-            call.Id,
-            call.By,
-            priority: 0,
-            reuse: false,
-            _ => { },
-            stop
-        );
+        return await trainings.SubmitAsync(call, call.Id, yaml, stop);
     }
 }

@@ -1,10 +1,10 @@
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Retraining.Delays;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Services.Monitoring;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -29,7 +29,7 @@ internal sealed class MatureOutcomes(
         var cases = await samples.ReadCasesAsync(cycle.Model, since, OutcomeDelays.MaxCases, stop);
         var history = await sorter.FindHistoryAsync(cycle, stop);
         cases = [.. cases.Where(each => history.Predicts(each.Version, cycle.Champion.Label))];
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => Maturity.Of(cases, cycle.Champion, cycle.Policy, cycle.State, now),
             stop
         );

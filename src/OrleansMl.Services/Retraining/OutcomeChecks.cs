@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -23,6 +23,6 @@ internal sealed class OutcomeChecks(OutcomeDatasets datasets)
                 await datasets.ReadAsync(range, collection.CheckedColumns, cancellationToken)
             );
 
-        return await ScoringCalls.OffPoolAsync(() => check(collection, history), cancellationToken);
+        return await DedicatedThread.RunAsync(() => check(collection, history), cancellationToken);
     }
 }

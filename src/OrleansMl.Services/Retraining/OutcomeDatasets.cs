@@ -5,9 +5,9 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -64,7 +64,7 @@ internal sealed class OutcomeDatasets(
     )
     {
         using var file = await artifacts.AcquireAsync(range.Shard.Artifact, cancellationToken);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => shards.ReadRows(file.Path, columns, range.Skip, range.Rows).ToList(),
             cancellationToken
         );
@@ -121,7 +121,7 @@ internal sealed class OutcomeDatasets(
 
         using var writes = new ArtifactWriteScope();
         var statistics = new DatasetStatistics(schema, new StatisticsLimits());
-        await ScoringCalls.OffPoolAsync(() => Count(statistics, batches), cancellationToken);
+        await DedicatedThread.RunAsync(() => Count(statistics, batches), cancellationToken);
         var columns = WithMissing(schema, statistics);
         var commit = CreateCommit(model, parent) with
         {
@@ -158,11 +158,11 @@ internal sealed class OutcomeDatasets(
         foreach (var part in parts)
         {
             var read = await ReadAsync(part.Shard, part.FindShared(schema), cancellationToken);
-            var converted = await ScoringCalls.OffPoolAsync(
+            var converted = await DedicatedThread.RunAsync(
                 () => Convert(part, read, schema),
                 cancellationToken
             );
-            var batches = await ScoringCalls.OffPoolAsync(
+            var batches = await DedicatedThread.RunAsync(
                 () => Count(statistics, converted.ConvertAll(cut => cut.Batch)),
                 cancellationToken
             );

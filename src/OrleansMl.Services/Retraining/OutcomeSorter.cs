@@ -1,9 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Changes;
 using OrleansMl.Services.Monitoring;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -38,7 +38,7 @@ internal sealed class OutcomeSorter(
     )
     {
         var history = await FindHistoryAsync(cycle, stop);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () =>
                 new SortedOutcomes(
                     outcomes,
@@ -68,7 +68,7 @@ internal sealed class OutcomeSorter(
                     stop
                 )
                 : TableCells.None;
-        return await ScoringCalls.OffPoolAsync(() => sorted.Complete(cells), stop)
+        return await DedicatedThread.RunAsync(() => sorted.Complete(cells), stop)
             > ColumnChange.MaxIncomplete * (sorted.Earlier.Count + sorted.Current.Count);
     }
 }

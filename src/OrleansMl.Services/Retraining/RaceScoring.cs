@@ -3,11 +3,11 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Retraining.Races;
 using OrleansMl.Core.Training.Evaluators;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -45,7 +45,7 @@ internal sealed class RaceScoring(
                 cancellationToken
             )
             : null;
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => race.Add(sound, rows, ofFirst, time.GetUtcNow()),
             cancellationToken
         );

@@ -1,5 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Work;
@@ -12,6 +14,10 @@ internal abstract class RetrainingStep<TDocument>(TimeProvider time) : DocumentS
 {
     private const int MaxAttempts = 3;
 
+    /// <summary>The fields of <see cref="Trained"/>.</summary>
+    protected static IReadOnlyList<string> TrainedFields =>
+        ["trained", "version", "run", "dataset"];
+
     protected TimeProvider Time => time;
 
     public override Task CancelAsync(string id) => Task.CompletedTask;
@@ -21,6 +27,35 @@ internal abstract class RetrainingStep<TDocument>(TimeProvider time) : DocumentS
         {
             Note = string.Join(' ', notes.OfType<string>()) is [_, ..] note ? note : null,
         };
+
+    /// <summary>Returns the result of a step that has a version for the flow to promote.</summary>
+    protected static StepResult Trained(
+        ModelVersionId version,
+        string run,
+        DatasetVersionId dataset,
+        IEnumerable<string?> notes
+    ) =>
+        Describe(
+            new
+            {
+                trained = true,
+                version,
+                run,
+                dataset,
+            },
+            notes
+        );
+
+    protected static StepResult NotTrained(string? reason) =>
+        Describe(new { trained = false }, [reason]);
+
+    /// <summary>Withholds a version, because someone has chosen another champion during its training, perhaps to undo these very rows.</summary>
+    protected static StepResult Superseded(int trained, int champion) =>
+        NotTrained(
+            FormattableString.Invariant(
+                $"Version {trained} is not judged, because version {champion} became the champion meanwhile."
+            )
+        );
 
     protected abstract Task<StepResult> AttemptAsync(
         StepCall call,

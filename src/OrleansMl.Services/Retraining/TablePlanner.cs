@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Retraining;
 

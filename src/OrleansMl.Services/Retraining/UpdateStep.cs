@@ -1,5 +1,4 @@
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Operations;
@@ -9,7 +8,6 @@ using OrleansMl.Core.Retraining.Races;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Retraining.Rules;
-using static System.FormattableString;
 
 namespace OrleansMl.Services.Retraining;
 
@@ -36,7 +34,7 @@ internal sealed class UpdateStep(
 
     public override string Name => RetrainingFlow.Update;
 
-    public override IReadOnlyList<string> ResultFields => ["trained", "version", "run", "dataset"];
+    public override IReadOnlyList<string> ResultFields => TrainedFields;
 
     public override async Task CancelAsync(string id)
     {
@@ -52,11 +50,8 @@ internal sealed class UpdateStep(
     )
     {
         if (!cycle.State.Schema.HasLabelOf(cycle.Champion))
-            return Describe(
-                new { trained = false },
-                [
-                    $"Nothing is trained, because {cycle.Champion.Version.Id} became the champion with another label.",
-                ]
+            return NotTrained(
+                $"Nothing is trained, because {cycle.Champion.Version.Id} became the champion with another label."
             );
 
         var isResumed = await trainings.ExistsAsync(call.Id, stop);
@@ -71,7 +66,7 @@ internal sealed class UpdateStep(
         {
             var (winner, note) = await challenges.RunAsync(call, cycle, stop);
             return winner is null
-                ? Describe(new { trained = false }, [note])
+                ? NotTrained(note)
                 : HandOver(cycle, winner, note) with
                 {
                     By = $"run/{winner.Run}",
@@ -79,11 +74,11 @@ internal sealed class UpdateStep(
         }
 
         if (await ReadRulesAsync(call, cycle, stop) is not { } rules)
-            return Describe(new { trained = false }, ["There are no outcomes to learn yet."]);
+            return NotTrained("There are no outcomes to learn yet.");
         if (!isResumed)
         {
             if (rules.FindObstacle() is { } obstacle)
-                return Describe(new { trained = false }, [obstacle]);
+                return NotTrained(obstacle);
             await Cycles.ChangeAsync(cycle, UpdateRules.Begin, stop);
         }
 
@@ -95,29 +90,17 @@ internal sealed class UpdateStep(
         );
         cycle = await Cycles.ChangeAsync(cycle, state => rules.Conclude(state, trained), stop);
 
-        // The comparison would be with a version that someone has just chosen, perhaps to undo these very rows.
         var (_, served) = await Cycles.FindServedAsync(cycle.Model, stop);
         return served.Id.Version == cycle.State.Progress.Champion
             ? await JudgeAsync(call, rules, trained, stop)
-            : Describe(
-                new { trained = false },
-                [
-                    Invariant(
-                        $"Version {trained.Version} is not judged, because version {served.Id.Version} became the champion meanwhile."
-                    ),
-                ]
-            );
+            : Superseded(trained.Version, served.Id.Version);
     }
 
     private static StepResult HandOver(Cycle cycle, CycleVersion version, string? note) =>
-        Describe(
-            new
-            {
-                trained = true,
-                version = new ModelVersionId(cycle.Model, version.Version),
-                run = version.Run,
-                dataset = new DatasetVersionId(cycle.Dataset, version.Dataset),
-            },
+        Trained(
+            new(cycle.Model, version.Version),
+            version.Run,
+            new(cycle.Dataset, version.Dataset),
             [note]
         );
 
@@ -234,7 +217,7 @@ internal sealed class UpdateStep(
             ? candidate.Judge(await versions.CompareAllAsync(comparison, stop))
             : new();
         if (verdict.Obstacle is { } obstacle)
-            return Describe(new { trained = false }, [obstacle]);
+            return NotTrained(obstacle);
         if (verdict.Replacement is not { } kind)
             return HandOver(cycle, trained, rules.Note) with { By = $"run/{call.Id}" };
 

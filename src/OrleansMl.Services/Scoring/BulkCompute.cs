@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -122,7 +123,7 @@ public sealed class BulkCompute(
             return "it is a pipeline";
 
         using var file = await artifacts.AcquireAsync(version.Onnx, cancellationToken);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () =>
                 InferenceGraph.TryRead(
                     () => File.OpenRead(file.Path),

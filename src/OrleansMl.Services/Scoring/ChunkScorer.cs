@@ -5,10 +5,10 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
-using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Scoring;
@@ -125,7 +125,7 @@ public sealed class ChunkScorer(
                 Plan.Rows.MaxJoinedRows
             )
             .GetEnumerator();
-        while (await ScoringCalls.OffPoolAsync(read.MoveNext, cancellationToken))
+        while (await DedicatedThread.RunAsync(read.MoveNext, cancellationToken))
         {
             var batch = read.Current;
             List<ScoredRows> scoredParts = [];
@@ -160,7 +160,7 @@ public sealed class ChunkScorer(
             // Only the results are kept, so that the inputs die young.
             if (scoredParts.Count > 0)
                 scored.Add(
-                    await ScoringCalls.OffPoolAsync(
+                    await DedicatedThread.RunAsync(
                         () => ScoredRows.Join(scoredParts, Plan),
                         cancellationToken
                     )
@@ -205,7 +205,7 @@ public sealed class ChunkScorer(
             .Select(part => joined.ReadAsync(part, cancellationToken));
 
         // The image files of a whole batch would not fit into memory, so each part is read when it is scored.
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => (plan.Inputs.ReadsImageFiles ? parts : [.. parts], joined.Summarize(rows)),
             cancellationToken
         );
@@ -234,7 +234,7 @@ public sealed class ChunkScorer(
         if (job.Spec.Output is null)
             return [];
 
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () =>
             {
                 var limits = new StatisticsLimits();

@@ -6,6 +6,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Scoring;
 
@@ -67,7 +68,7 @@ internal sealed class RejectedKeys(
     )
     {
         using var file = await artifacts.AcquireAsync(shard, cancellationToken);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => shards.ReadRows(file.Path, key, skip, rows).ToList(),
             cancellationToken
         );

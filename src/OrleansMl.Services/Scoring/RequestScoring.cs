@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Pipelines;
 
@@ -91,13 +92,13 @@ public sealed class RequestScoring(
         {
             var start = from + row;
             var count = Math.Min(batchRows, rows - row);
-            var some = await ScoringCalls.OffPoolAsync(
+            var some = await DedicatedThread.RunAsync(
                 () => Take(inputs, start, count),
                 cancellationToken
             );
             parts.Add(await calls.CallAsync(model, some, cancellationToken));
         }
-        return await ScoringCalls.OffPoolAsync(() => Join(parts), cancellationToken);
+        return await DedicatedThread.RunAsync(() => Join(parts), cancellationToken);
     }
 
     private async Task<ArtifactId> JoinAsync(
@@ -110,7 +111,7 @@ public sealed class RequestScoring(
         List<IReadOnlyList<InferenceTensor>> parts = [];
         foreach (var chunk in chunks)
             parts.Add(await ReadAsync(chunk.Artifact!.Value, cancellationToken));
-        var joined = await ScoringCalls.OffPoolAsync(() => Join(parts), cancellationToken);
+        var joined = await DedicatedThread.RunAsync(() => Join(parts), cancellationToken);
         return (await PutAsync(joined, cancellationToken)).Id;
     }
 
@@ -120,7 +121,7 @@ public sealed class RequestScoring(
     )
     {
         using var file = await artifacts.AcquireAsync(artifact, cancellationToken);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => TensorFile.Read(File.ReadAllBytes(file.Path)),
             cancellationToken
         );

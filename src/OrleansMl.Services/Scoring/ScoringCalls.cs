@@ -99,15 +99,6 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
     public ScoringCalls WithExplanation(ExplanationRequest explain) =>
         new(models, time) { IsUnmonitored = IsUnmonitored, Explain = explain };
 
-    /// <summary>Runs blocking or CPU-bound work on a dedicated thread.</summary>
-    public static Task<T> OffPoolAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(
-            work,
-            cancellationToken,
-            TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
-            TaskScheduler.Default
-        );
-
     /// <summary>Runs inference and returns the outputs.</summary>
     /// <exception cref="UnavailableException">All attempts failed.</exception>
     public Task<IReadOnlyList<InferenceTensor>> CallAsync(

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Work;
 
@@ -34,11 +35,9 @@ public sealed class CleanedDatasets(
         foreach (var shard in source.Shards)
         {
             using var lease = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-            var batches = await Task.Factory.StartNew(
+            var batches = await DedicatedThread.RunAsync(
                 () => Filter(lease.Path, shard.Rows),
-                cancellationToken,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
+                cancellationToken
             );
             if (batches.Sum(batch => (long)batch.Rows) == shard.Rows)
                 kept.Add(

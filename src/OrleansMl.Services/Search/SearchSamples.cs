@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Validation;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Search;
 
@@ -35,10 +35,7 @@ public sealed class SearchSamples(
         var sampler = new FoldSampler(SearchSubject.ConfigOf(space.Space), dataset, columns =>
             reader.Read(dataset, columns, cancellationToken)
         );
-        var sample = await ScoringCalls.OffPoolAsync(
-            () => sampler.Draw(maxRows),
-            cancellationToken
-        );
+        var sample = await DedicatedThread.RunAsync(() => sampler.Draw(maxRows), cancellationToken);
 
         var shard = await shards.StoreAsync(
             dataset.Schema,

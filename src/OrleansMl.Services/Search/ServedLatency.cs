@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Numerics;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training;
@@ -19,7 +20,7 @@ internal static class ServedLatency
         TimeProvider time
     ) =>
         // Use a dedicated thread, as serving does for slow requests.
-        Task.Factory.StartNew(
+        DedicatedThread.RunAsync(
             () =>
             {
                 var sample = GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath));
@@ -38,8 +39,6 @@ internal static class ServedLatency
                 }
                 return OrderStatistics.Quantile(taken, 0.99);
             },
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
-            TaskScheduler.Default
+            CancellationToken.None
         );
 }

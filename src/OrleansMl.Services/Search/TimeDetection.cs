@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Validation;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Search;
 
@@ -28,7 +28,7 @@ public sealed class TimeDetection(BlockingRowReader rows)
             document.Outcomes?.KnownAt,
             columns => rows.Read(dataset, columns, cancellationToken)
         );
-        var found = await ScoringCalls.OffPoolAsync(check.FindTime, cancellationToken);
+        var found = await DedicatedThread.RunAsync(check.FindTime, cancellationToken);
         return found is null || SearchFolds.CountValues(dataset, found.Column) < MinTimes
             ? null
             : found;

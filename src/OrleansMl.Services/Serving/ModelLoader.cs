@@ -80,11 +80,9 @@ internal sealed partial class ModelLoader(
         try
         {
             // Reserve only now, because a queued load's reservation could not be evicted for others.
-            var (session, unbatched) = await Task.Factory.StartNew(
+            var (session, unbatched) = await DedicatedThread.RunAsync(
                 () => quarantine?.Load(version, OpenAnywhere) ?? OpenAnywhere(),
-                CancellationToken.None,
-                TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,
-                TaskScheduler.Default
+                CancellationToken.None
             );
             model = session is null ? null : Create(version, serving, file, session, unbatched);
             return model;

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.OnnxFiles;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Services.Training;
@@ -75,11 +76,9 @@ public sealed class TrainabilityReader(TrainingStarts starts, ILocalArtifacts lo
                 _graphs.Clear();
 
             // Parsing a large graph is CPU work: never on the pool (invariant 4).
-            var trainability = await Task.Factory.StartNew(
+            var trainability = await DedicatedThread.RunAsync(
                 () => Trainabilities.OfGraph(() => File.OpenRead(path)),
-                cancellationToken,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
+                cancellationToken
             );
             _graphs[id] = trainability;
             return trainability;

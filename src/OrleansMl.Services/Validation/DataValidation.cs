@@ -3,6 +3,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Services.Validation;
@@ -107,7 +108,7 @@ public sealed class DataValidation(
                 && before is not null
                 && expected.Columns.Values.Any(column => column.Unique);
             var allOlds = needsAll ? await OpenAsync(earlier, leases, cancellationToken) : [];
-            var report = await OffPoolAsync(
+            var report = await DedicatedThread.RunAsync(
                 () =>
                     Check(
                         schema,
@@ -152,7 +153,7 @@ public sealed class DataValidation(
                 leases,
                 cancellationToken
             );
-            return await OffPoolAsync(
+            return await DedicatedThread.RunAsync(
                 () =>
                 {
                     var orders = new DateOrders(dataset.Schema);
@@ -198,7 +199,7 @@ public sealed class DataValidation(
         {
             var first = await OpenAsync(rows, leases, cancellationToken);
             var second = await OpenAsync(others, leases, cancellationToken);
-            return await OffPoolAsync(
+            return await DedicatedThread.RunAsync(
                 () =>
                 {
                     var overlap = new RowOverlap();
@@ -237,14 +238,6 @@ public sealed class DataValidation(
         }
         return statistics.ToStatistics()[0].Columns;
     }
-
-    private static Task<T> OffPoolAsync<T>(Func<T> run, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(
-            run,
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
 
     private DataReport Check(
         IReadOnlyList<DatasetColumn> schema,

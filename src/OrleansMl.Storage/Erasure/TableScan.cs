@@ -1,4 +1,5 @@
 using System.Data.Common;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Erasure;
@@ -16,12 +17,7 @@ internal static class TableScan
     {
         await using var connection = await database.OpenAsync(cancellationToken);
         await using var command = connection.CreateCommand(sql, parameters);
-        await Task.Factory.StartNew(
-            ReadAll,
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
+        await DedicatedThread.RunAsync(ReadAll, cancellationToken);
 
         void ReadAll()
         {

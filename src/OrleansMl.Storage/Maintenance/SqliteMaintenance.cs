@@ -3,6 +3,7 @@ using Microsoft.Data.Sqlite;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 using static System.FormattableString;
 
@@ -81,13 +82,8 @@ internal sealed class SqliteMaintenance(Database database, TimeProvider time) : 
         string sql,
         CancellationToken cancellationToken
     ) =>
-        Task
-            .Factory.StartNew(
-                () => connection.ScalarAsync(sql, cancellationToken),
-                cancellationToken,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            )
+        DedicatedThread
+            .RunAsync(() => connection.ScalarAsync(sql, cancellationToken), cancellationToken)
             .Unwrap();
 
     private static long SizeOf(string path) =>

@@ -45,14 +45,12 @@ internal static class DatabaseDeadline
 
     // Npgsql cancels a command over a new connection, and blocks the canceling thread until that connection times out.
     public static void CancelInBackground(CancellationTokenSource abandon) =>
-        _ = Task.Factory.StartNew(
+        _ = DedicatedThread.RunAsync(
             () =>
             {
                 using (abandon)
                     abandon.Cancel();
             },
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
+            CancellationToken.None
         );
 }

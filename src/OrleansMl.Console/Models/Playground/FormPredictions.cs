@@ -13,7 +13,6 @@ using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Json;
-using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
@@ -121,7 +120,7 @@ internal sealed class FormPredictions(
                     .SelectMany(row => row.EnumerateArray())
                     .Select(Explanation.Number),
             ];
-            var png = await ScoringCalls.OffPoolAsync(
+            var png = await DedicatedThread.RunAsync(
                 () => RegionHeatMap.ToPng(file, input, values),
                 cancellationToken
             );

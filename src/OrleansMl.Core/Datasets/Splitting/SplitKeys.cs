@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Updates.Numbers;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Datasets.Splitting;
@@ -54,10 +55,10 @@ public sealed class SplitKeys
         if (_policy.Group is not null && GroupOf(columns[^1], row) is { } group)
         {
             var first = _policy.Time is null ? 0 : _firstTimes[group];
-            var hash = SplitAssigner.Mix(group ^ SplitAssigner.Mix((ulong)_policy.Seed));
+            var hash = SplitMix64.Hash(group ^ SplitMix64.Hash((ulong)_policy.Seed));
             return first == SplitKey.Missing.Time
                 ? SplitKey.Missing
-                : new SplitKey(first, SplitAssigner.ToUnit(hash));
+                : new SplitKey(first, SplitMix64.ToUnit(hash));
         }
 
         return _policy.Time is null ? SplitKey.Missing : OfTime(columns[0], row);
@@ -91,7 +92,7 @@ public sealed class SplitKeys
     {
         var hash = 0UL;
         foreach (var character in text)
-            hash = SplitAssigner.Mix(hash ^ character);
+            hash = SplitMix64.Hash(hash ^ character);
         return hash;
     }
 

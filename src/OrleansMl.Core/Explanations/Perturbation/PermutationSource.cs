@@ -1,4 +1,4 @@
-using OrleansMl.Core.Datasets;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Explanations.Perturbation;
 
@@ -11,7 +11,7 @@ internal sealed class PermutationSource
     public PermutationSource(int players, long seed)
     {
         _order = [.. Enumerable.Range(0, players)];
-        _state = SplitAssigner.Mix((ulong)seed);
+        _state = SplitMix64.Hash((ulong)seed);
     }
 
     /// <summary>Returns the next permutation. The array is reused.</summary>
@@ -20,7 +20,7 @@ internal sealed class PermutationSource
         // Fisher-Yates shuffle; the modulo bias is below 2^-53 for this few players.
         for (var i = _order.Length - 1; i > 0; i--)
         {
-            _state = SplitAssigner.Mix(_state);
+            _state = SplitMix64.Hash(_state);
             var j = (int)(_state % (ulong)(i + 1));
             (_order[i], _order[j]) = (_order[j], _order[i]);
         }

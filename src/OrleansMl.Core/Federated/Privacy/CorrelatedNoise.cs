@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Federated.Privacy;
 
@@ -122,7 +123,7 @@ public static class CorrelatedNoise
         var total = 1 + scales.Sum();
         return new()
         {
-            Decays = Array.ConvertAll(point[..Buffers], logit => 1 / (1 + Math.Exp(-logit))),
+            Decays = Array.ConvertAll(point[..Buffers], Logits.Sigmoid),
             Scales = Array.ConvertAll(scales, scale => scale / total),
         };
     }

@@ -14,20 +14,20 @@ internal static class DirichletMixture
         // Work in log space, since most variates underflow for small α.
         var shares = new double[prior.Length];
         for (var i = 0; i < shares.Length; i++)
-            shares[i] = LogGamma(prior[i] * concentration, ref random);
+            shares[i] = DrawLogOfGamma(prior[i] * concentration, ref random);
         Logits.Softmax(shares);
         return shares;
     }
 
     /// <summary>Samples the logarithm of a gamma variate (Marsaglia and Tsang 2000). A shape below 1 uses shape + 1, scaled by a power of a uniform variate.</summary>
-    private static double LogGamma(double shape, ref SplitMix64 random)
+    private static double DrawLogOfGamma(double shape, ref SplitMix64 random)
     {
         var boost = shape < 1 ? Math.Log(Uniform(ref random)) / shape : 0;
         var d = (shape < 1 ? shape + 1 : shape) - (1.0 / 3);
         var c = 1 / Math.Sqrt(9 * d);
         while (true)
         {
-            var x = Normal(ref random);
+            var x = random.NextNormal();
             var v = Math.Pow(1 + (c * x), 3);
             if (
                 v > 0
@@ -36,10 +36,6 @@ internal static class DirichletMixture
                 return Math.Log(d * v) + boost;
         }
     }
-
-    // Box-Muller transform.
-    private static double Normal(ref SplitMix64 random) =>
-        Math.Sqrt(-2 * Math.Log(Uniform(ref random))) * Math.Cos(Math.Tau * random.NextDouble());
 
     // Uniform on (0, 1].
     private static double Uniform(ref SplitMix64 random) => 1 - random.NextDouble();

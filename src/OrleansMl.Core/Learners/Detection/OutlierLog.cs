@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Learners.Detection;
 
@@ -48,20 +49,7 @@ internal sealed class OutlierLog
             <= Math.Max(MinCodeNoises * forecast.Noise, Math.Abs(forecast.Expected))
         )
             return false;
-        return Math.Truncate(value) is -99 or -127
-            || Math.Truncate(Math.Abs(value))
-                is 999
-                    or 9_999
-                    or 99_999
-                    or 999_999
-                    or 9_999_999
-                    or 99_999_999
-                    or 999_999_999
-                    or short.MaxValue
-                    or ushort.MaxValue
-                    or int.MaxValue
-                    or uint.MaxValue
-            || value is short.MinValue or int.MinValue;
+        return Sentinels.IsDeviceError(value);
     }
 
     /// <summary>Whether an error is on the side of the current excursion.</summary>

@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Monitoring.Distance;
 
@@ -46,12 +47,7 @@ internal sealed class Whitening
     {
         double[] difference = [.. point.Zip(other, (a, b) => (double)a - b)];
         double[] solved = [.. difference];
-        for (var i = solved.Length - 1; i >= 0; i--)
-        {
-            solved[i] /= _factor[i][i];
-            for (var j = 0; j < i; j++)
-                solved[j] -= _factor[i][j] * solved[i];
-        }
+        Matrices.SubstituteBack(_factor, solved);
         return [.. solved.Select((value, i) => value * Dot(_factor[i], difference, i + 1))];
     }
 

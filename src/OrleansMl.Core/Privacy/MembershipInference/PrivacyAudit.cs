@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Privacy.MembershipInference;
@@ -63,7 +64,7 @@ public static class PrivacyAudit
     /// <summary>Bounds the probability of at least this many correct guesses under (ε, δ)-differential privacy.</summary>
     private static double PValue(int guesses, int correct, double epsilon, double slack)
     {
-        var probability = 1 / (1 + Math.Exp(-epsilon));
+        var probability = Logits.Sigmoid(epsilon);
         var tail = SpecialFunctions.RegularizedBeta(probability, correct, guesses - correct + 1);
         if (slack == 0)
             return tail;

@@ -43,8 +43,7 @@ internal sealed record Corruption(
         var values = new double[count];
         for (var i = 0; i < count; i += 2)
         {
-            var length = Math.Sqrt(-2 * Math.Log(1 - random.NextDouble()));
-            values[i] = length * Math.Cos(Math.Tau * random.NextDouble());
+            values[i] = random.NextNormal();
             values[i + 1] = -values[i];
         }
         return values;

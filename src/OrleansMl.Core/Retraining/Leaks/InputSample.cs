@@ -1,10 +1,10 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Leakage;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Retraining.Leaks;
 
@@ -97,7 +97,7 @@ public sealed class InputSample
                 : batch;
             for (var row = 0; row < batch.Rows; row++)
             {
-                if (SplitAssigner.ToUnit(SplitAssigner.Mix(position++)) * Stride >= 1)
+                if (SplitMix64.ToUnit(SplitMix64.Hash(position++)) * Stride >= 1)
                     continue;
 
                 double[] cells =

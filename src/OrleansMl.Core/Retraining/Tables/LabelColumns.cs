@@ -9,6 +9,7 @@ using OrleansMl.Core.Retraining.Delays;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Retraining.Tables;
 
@@ -93,7 +94,7 @@ internal sealed class LabelColumns
                     known = time;
                 if ((known ?? time) > end)
                     end = known ?? time;
-                if (SplitAssigner.ToUnit(SplitAssigner.Mix((ulong)position)) < fraction)
+                if (SplitMix64.ToUnit(SplitMix64.Hash((ulong)position)) < fraction)
                     cases.Add(new(time, known, label, Served: null));
             }
         }

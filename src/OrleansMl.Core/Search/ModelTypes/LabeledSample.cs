@@ -4,6 +4,7 @@ using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Labeling.Active;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Search.ModelTypes;
 
@@ -140,7 +141,7 @@ internal sealed class LabeledSample
                     column is { Vectors: null, Pixels: null, Tensors: null }
                 )
                 .Aggregate(0UL, (hash, column) =>
-                    SplitAssigner.Mix(hash ^ (SplitKeys.GroupOf(column, at.Row) ?? 0))
+                    SplitMix64.Hash(hash ^ (SplitKeys.GroupOf(column, at.Row) ?? 0))
                 );
     }
 
@@ -175,7 +176,7 @@ internal sealed class LabeledSample
             .SelectMany(
                 (positions, label) =>
                     positions
-                        .OrderBy(position => SplitAssigner.Mix((ulong)position))
+                        .OrderBy(position => SplitMix64.Hash((ulong)position))
                         .Take(size / classes.Count)
                         .Select(position => (position, label))
             )
@@ -203,7 +204,7 @@ internal sealed class LabeledSample
         if (isNumber && column.Booleans is null)
             return SplitKeys.TimeOf(column, row);
         return SplitKeys.GroupOf(column, row) is { } code
-            ? SplitAssigner.ToUnit(SplitAssigner.Mix(code))
+            ? SplitMix64.ToUnit(SplitMix64.Hash(code))
             : null;
     }
 }

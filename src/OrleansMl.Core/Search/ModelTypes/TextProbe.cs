@@ -1,5 +1,5 @@
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling.Active;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Search.ModelTypes;
 
@@ -27,7 +27,7 @@ internal static class TextProbe
         var classes = rows.Max(row => row.Class) + 1;
         LabeledRow[] ordered =
         [
-            .. rows.OrderBy(row => row.Class).ThenBy(row => SplitAssigner.Mix((ulong)row.Row)),
+            .. rows.OrderBy(row => row.Class).ThenBy(row => SplitMix64.Hash((ulong)row.Row)),
         ];
         var error = LinearError(withText);
         return error < MaxErrorRatio * LinearError(withoutText)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
@@ -12,9 +13,9 @@ public static class RandomDraws
         return KeyHash.Unit(random.NextBits());
     }
 
-    /// <summary>Standard normal, by Box and Muller (1958).</summary>
+    /// <summary>Draws from the standard normal distribution.</summary>
     public static double NextNormal(this ITrafficRandom random) =>
-        Math.Sqrt(-2 * Math.Log(random.NextUnit())) * Math.Cos(2 * Math.PI * random.NextUnit());
+        BoxMuller.Normal(random.NextUnit(), random.NextUnit());
 
     /// <summary>Gamma with scale 1, by Marsaglia and Tsang, "A simple method for generating gamma variables" (2000).</summary>
     /// <param name="shape">Above 0.</param>

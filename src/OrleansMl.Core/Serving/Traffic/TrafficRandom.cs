@@ -1,4 +1,4 @@
-using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
@@ -9,9 +9,8 @@ namespace OrleansMl.Core.Serving.Traffic;
 /// <param name="seed">Makes the sequence reproducible on a single thread.</param>
 public sealed class TrafficRandom(ulong seed) : ITrafficRandom
 {
-    private const ulong Golden = 0x9E3779B97F4A7C15;
     private ulong _state = seed;
 
     /// <inheritdoc/>
-    public ulong NextBits() => KeyHash.Mix(Interlocked.Add(ref _state, Golden));
+    public ulong NextBits() => SplitMix64.Mix(Interlocked.Add(ref _state, SplitMix64.Increment));
 }

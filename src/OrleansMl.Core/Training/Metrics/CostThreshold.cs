@@ -1,3 +1,5 @@
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Core.Training.Metrics;
 
 /// <summary>
@@ -51,7 +53,7 @@ internal static class CostThreshold
                 var distance = (score - center) / Bandwidth;
                 var weight = Math.Exp(-distance * distance / 2);
                 var rows = level.Rows - above.Rows;
-                var probability = Sigmoid(target + offset + (slope * score));
+                var probability = Logits.Sigmoid(target + offset + (slope * score));
                 var residual =
                     weight * (level.TruePositives - above.TruePositives - (rows * probability));
                 var variance = weight * rows * probability * (1 - probability);
@@ -80,11 +82,9 @@ internal static class CostThreshold
             offset += damping * offsetStep;
             slope = Math.Max(MinSlope, slope + (damping * slopeStep));
         }
-        return Sigmoid(Math.Clamp(expected - (offset / slope), -MaxLogit, MaxLogit));
+        return Logits.Sigmoid(Math.Clamp(expected - (offset / slope), -MaxLogit, MaxLogit));
     }
 
     public static double Logit(double probability) =>
         Math.Clamp(Math.Log(probability / (1 - probability)), -MaxLogit, MaxLogit);
-
-    public static double Sigmoid(double logit) => 1 / (1 + Math.Exp(-logit));
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using static OrleansMl.Core.Training.Metrics.RankedScores;
@@ -169,7 +170,7 @@ public static class ThresholdTuning
             + ((1 - kept) * CostThreshold.Logit(tuned.Value));
         return tuned with
         {
-            Value = support == 0 ? earlier.Value : Round(CostThreshold.Sigmoid(logit)),
+            Value = support == 0 ? earlier.Value : Round(Logits.Sigmoid(logit)),
             Reason =
                 support == 0
                     ? $"kept from the version in start_from, because the {rows} lack a class"

@@ -3,6 +3,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Training.Validation;
 
@@ -31,7 +32,7 @@ internal sealed class DependenceSample
         {
             for (var row = 0; row < batch.Rows; row++)
             {
-                var order = SplitAssigner.ToUnit(SplitAssigner.Mix(position++));
+                var order = SplitMix64.ToUnit(SplitMix64.Hash(position++));
                 if (order >= fraction || batch.Splits[row] == DatasetSplits.Test)
                     continue;
                 var values = new double[names.Length];
@@ -92,7 +93,7 @@ internal sealed class DependenceSample
         if (isOrdered)
             return SplitKeys.TimeOf(column, row);
         return SplitKeys.GroupOf(column, row) is { } code
-            ? SplitAssigner.ToUnit(SplitAssigner.Mix(code))
+            ? SplitMix64.ToUnit(SplitMix64.Hash(code))
             : null;
     }
 }

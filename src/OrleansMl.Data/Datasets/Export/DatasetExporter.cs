@@ -4,6 +4,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets.Export;
 
@@ -36,7 +37,7 @@ internal sealed class DatasetExporter(ILocalArtifacts artifacts) : IDatasetExpor
             );
         await foreach (var batch in batches)
         {
-            await OffPoolAsync(
+            await DedicatedThread.RunAsync(
                 () =>
                 {
                     var (rows, columns) = selection.Select(batch);
@@ -47,7 +48,7 @@ internal sealed class DatasetExporter(ILocalArtifacts artifacts) : IDatasetExpor
             yield return output.Take();
         }
 
-        await OffPoolAsync(writer.Complete, cancellationToken);
+        await DedicatedThread.RunAsync(writer.Complete, cancellationToken);
         yield return output.Take();
     }
 
@@ -81,23 +82,8 @@ internal sealed class DatasetExporter(ILocalArtifacts artifacts) : IDatasetExpor
             using var batches = ShardReader
                 .Read(lease.Path, columns, 0, shard.Rows)
                 .GetEnumerator();
-            while (
-                await Task.Factory.StartNew(
-                    batches.MoveNext,
-                    cancellationToken,
-                    TaskCreationOptions.LongRunning,
-                    TaskScheduler.Default
-                )
-            )
+            while (await DedicatedThread.RunAsync(batches.MoveNext, cancellationToken))
                 yield return batches.Current;
         }
     }
-
-    private static Task OffPoolAsync(Action action, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(
-            action,
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
 }

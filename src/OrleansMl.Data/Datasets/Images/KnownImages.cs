@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets.Images;
 
@@ -36,11 +37,9 @@ internal sealed class KnownImages
         foreach (var shard in parent.Shards)
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-            await Task.Factory.StartNew(
+            await DedicatedThread.RunAsync(
                 () => known.AddSplits(file.Path, images),
-                cancellationToken,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
+                cancellationToken
             );
         }
         return known;

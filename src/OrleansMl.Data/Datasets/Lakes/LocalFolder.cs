@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Images;
 using static System.FormattableString;
 
@@ -91,7 +92,7 @@ internal sealed class LocalFolder : IFolder
         IReadOnlyList<BucketObject> files,
         CancellationToken cancellationToken
     ) =>
-        OffPool.RunAsync(
+        DedicatedThread.RunAsync(
             () =>
                 files
                     .Select(file =>

@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Lakes;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Tables;
 using static System.FormattableString;
 
@@ -40,7 +41,7 @@ internal sealed class RowMatcher(ILocalArtifacts artifacts, IOptions<DataOptions
                 limits,
                 cancellationToken
             );
-            return await OffPool.RunAsync(() => Execute(run, request), cancellationToken);
+            return await DedicatedThread.RunAsync(() => Execute(run, request), cancellationToken);
         }
         catch (InvalidInputException error)
             when (request.PersonalData.ProtectsAny
@@ -88,7 +89,7 @@ internal sealed class RowMatcher(ILocalArtifacts artifacts, IOptions<DataOptions
     {
         var hasher = new RowHasher(columns);
         using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-        return await OffPool.RunAsync(
+        return await DedicatedThread.RunAsync(
             () => ShardReader.Read(file.Path, columns, 0, shard.Rows).SelectMany(Hash).ToList(),
             cancellationToken
         );

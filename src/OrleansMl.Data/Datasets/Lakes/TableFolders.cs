@@ -130,20 +130,26 @@ internal sealed class TableFolders(DataOptions limits) : IDisposable
     {
         if (Directory.Exists(given.Path))
             return await ReadAsync(
-                await OffPool.RunAsync(() => LocalFolder.Of(given, limits), cancellationToken),
+                await DedicatedThread.RunAsync(
+                    () => LocalFolder.Of(given, limits),
+                    cancellationToken
+                ),
                 request,
                 cancellationToken
             );
         if (!File.Exists(given.Path) || !ImageArchive.HasSignature(given.Path))
             return null;
 
-        using var archive = await OffPool.RunAsync(
+        using var archive = await DedicatedThread.RunAsync(
             () => ImageArchive.Open(given, limits),
             cancellationToken
         );
         if (
             archive is null
-            || !await OffPool.RunAsync(() => HoldsTables(archive, request), cancellationToken)
+            || !await DedicatedThread.RunAsync(
+                () => HoldsTables(archive, request),
+                cancellationToken
+            )
         )
             return null;
 

@@ -3,8 +3,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Parts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Images;
-using OrleansMl.Data.Datasets.Lakes;
 using OrleansMl.Data.Datasets.Splitting;
 
 namespace OrleansMl.Data.Datasets.Parts;
@@ -33,7 +33,7 @@ internal sealed class PartImporter(
         if (request is { Parts: null } or { Files.Count: < 2 })
             return null;
 
-        var parts = await OffPool.RunAsync(
+        var parts = await DedicatedThread.RunAsync(
             () => PartPlan.Divide(request, options.Value),
             cancellationToken
         );
@@ -63,14 +63,14 @@ internal sealed class PartImporter(
                 ? await artifacts.AcquireAsync(file, cancellationToken)
                 : null;
             if (
-                !await OffPool.RunAsync(
+                !await DedicatedThread.RunAsync(
                     () => join.TryAdd(files, part, hashes?.Path),
                     cancellationToken
                 )
             )
                 return null;
         }
-        return await OffPool.RunAsync(join.Complete, cancellationToken);
+        return await DedicatedThread.RunAsync(join.Complete, cancellationToken);
     }
 
     public async Task<ImportedPart?> ReadPartAsync(

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets.Splitting;
 
@@ -76,7 +77,10 @@ internal sealed class HeldOutStatistics(
                 cache?.GetOrAddAsync(KeyOf(block), () => ComputeAsync(block), cancellationToken)
                 ?? ComputeAsync(block)
             );
-            sum = await files.OffPoolAsync(() => DatasetStatistics.Combine(sum, part, limits));
+            sum = await DedicatedThread.RunAsync(
+                () => DatasetStatistics.Combine(sum, part, limits),
+                cancellationToken
+            );
         }
         return sum;
     }
@@ -95,7 +99,7 @@ internal sealed class HeldOutStatistics(
                     : null
             )
         );
-        return await files.OffPoolAsync(statistics.ToStatistics);
+        return await DedicatedThread.RunAsync(statistics.ToStatistics, cancellationToken);
     }
 
     // The parts stay cached, for when a boundary moves into the block.

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets.Splitting;
 
@@ -36,31 +37,40 @@ internal sealed class RepeatSpreader(
         await AcquireAsync(import.Shards);
         var history = await OpenHistoryAsync(parent, added.Counts.Rows);
         var run = new SpreadRun(import, parent, history, added, PathOf, cancellationToken);
-        if (!await OffPoolAsync(run.Analyze))
+        if (!await DedicatedThread.RunAsync(run.Analyze, cancellationToken))
             return null;
 
         DatasetShard[] shards = [.. import.Shards];
         List<DatasetShard> unchanged = [];
         foreach (var (index, shard) in import.Shards.Index())
         {
-            if (await OffPoolAsync(() => run.Assign(shard)) is not { } splits)
+            if (
+                await DedicatedThread.RunAsync(() => run.Assign(shard), cancellationToken)
+                is not { } splits
+            )
             {
                 unchanged.Add(shard);
                 continue;
             }
-            var path = await OffPoolAsync(() => Rewrite(shard, import.Schema, splits, statistics));
+            var path = await DedicatedThread.RunAsync(
+                () => Rewrite(shard, import.Schema, splits, statistics),
+                cancellationToken
+            );
             var (id, bytes) = await store(path, cancellationToken);
             shards[index] = shard with { Artifact = id, Bytes = bytes };
         }
         if (unchanged.Count == shards.Length)
             return null;
 
-        return await OffPoolAsync(() =>
-        {
-            foreach (var batch in unchanged.SelectMany(shard => Read(shard, import.Schema)))
-                statistics.Add(batch);
-            return shards;
-        });
+        return await DedicatedThread.RunAsync(
+            () =>
+            {
+                foreach (var batch in unchanged.SelectMany(shard => Read(shard, import.Schema)))
+                    statistics.Add(batch);
+                return shards;
+            },
+            cancellationToken
+        );
     }
 
     public void Dispose()
@@ -135,12 +145,4 @@ internal sealed class RepeatSpreader(
         }
         return path;
     }
-
-    private Task<T> OffPoolAsync<T>(Func<T> work) =>
-        Task.Factory.StartNew(
-            work,
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
 }

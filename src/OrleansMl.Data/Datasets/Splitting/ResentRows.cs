@@ -60,11 +60,9 @@ internal static class ResentRows
             {
                 using var lease = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
                 var skip = Math.Max(0, shard.Rows - (wanted - hashes.Count));
-                await Task.Factory.StartNew(
+                await DedicatedThread.RunAsync(
                     () => hashes.AddRange(Hash(lease.Path, import.Schema, skip)),
-                    cancellationToken,
-                    TaskCreationOptions.LongRunning,
-                    TaskScheduler.Default
+                    cancellationToken
                 );
             }
             return hashes;

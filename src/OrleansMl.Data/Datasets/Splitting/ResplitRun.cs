@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Datasets.Splitting;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets.Splitting;
 
@@ -55,7 +56,7 @@ internal sealed class ResplitRun
         CancellationToken cancellationToken
     )
     {
-        await ChooseBoundariesAsync();
+        await ChooseBoundariesAsync(cancellationToken);
         var report = new SplitReport(_policy, _request.Schema);
         var changes = new Change[_shards.Length];
         for (var i = 0; i < _shards.Length; i++)
@@ -83,7 +84,8 @@ internal sealed class ResplitRun
                     cache,
                     cancellationToken
                 ).SumAsync();
-        var statistics = known ?? await _files.OffPoolAsync(() => Combine(heldOut));
+        var statistics = known
+            ?? await DedicatedThread.RunAsync(() => Combine(heldOut), cancellationToken);
         return new ResplitResult(
             _policy,
             _policy.Time is null ? _request.Parent?.Shards ?? [] : _shards[.._existing],
@@ -93,7 +95,7 @@ internal sealed class ResplitRun
         );
     }
 
-    private async Task ChooseBoundariesAsync()
+    private async Task ChooseBoundariesAsync(CancellationToken cancellationToken)
     {
         if (_keys.NeedsGroups)
         {
@@ -113,7 +115,10 @@ internal sealed class ResplitRun
 
         while (true)
         {
-            var (policy, needed) = await _files.OffPoolAsync(() => Choose());
+            var (policy, needed) = await DedicatedThread.RunAsync(
+                () => Choose(),
+                cancellationToken
+            );
             if (needed.Count == 0)
             {
                 _policy = policy;

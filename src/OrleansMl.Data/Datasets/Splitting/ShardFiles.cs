@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Data.Datasets.Splitting;
 
@@ -22,12 +23,15 @@ internal sealed class ShardFiles(
     )
     {
         using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-        await OffPoolAsync(() =>
-        {
-            foreach (var batch in Read(file.Path, columns, withLines: false))
-                read(batch);
-            return shard;
-        });
+        await DedicatedThread.RunAsync(
+            () =>
+            {
+                foreach (var batch in Read(file.Path, columns, withLines: false))
+                    read(batch);
+                return shard;
+            },
+            cancellationToken
+        );
     }
 
     /// <summary>Writes the rows of some shards to one file, and returns the first shard with that file.</summary>
@@ -44,7 +48,10 @@ internal sealed class ShardFiles(
         {
             foreach (var shard in shards)
                 leases.Add(await artifacts.AcquireAsync(shard.Artifact, cancellationToken));
-            await OffPoolAsync(() => Write(leases.ConvertAll(lease => lease.Path)));
+            await DedicatedThread.RunAsync(
+                () => Write(leases.ConvertAll(lease => lease.Path)),
+                cancellationToken
+            );
         }
         finally
         {
@@ -78,14 +85,6 @@ internal sealed class ShardFiles(
             return writer.Rows;
         }
     }
-
-    public Task<T> OffPoolAsync<T>(Func<T> work) =>
-        Task.Factory.StartNew(
-            work,
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
 
     private static bool HasLines(string path) =>
         ShardReader.Read(path, [], skip: 0, take: 1, withLines: true).First().Lines is not null;

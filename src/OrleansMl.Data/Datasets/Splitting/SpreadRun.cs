@@ -118,7 +118,7 @@ internal sealed class SpreadRun(
         Func<int, ulong[]> readCells
     ) =>
         analysis.ExpectedRepeats(hash) >= MinExpectedRepeats
-        || Ramp.Draw(hash) < analysis.ChanceOf(hash, row, readCells);
+        || OccurrenceHashes.Draw(hash) < analysis.ChanceOf(hash, row, readCells);
 
     private ulong HashOccurrence(ulong hash, int row, Func<int, ulong[]> readCells)
     {
@@ -133,7 +133,7 @@ internal sealed class SpreadRun(
         var occurrence = _counts.IsExact
             ? earlier % Math.Max(1, _counts.CountOf(hash) / analysis.Multiplicity)
             : earlier / analysis.Multiplicity;
-        if (occurrence == 0 && (isKnown || Ramp.Draw(hash) >= _unseenFraction))
+        if (occurrence == 0 && (isKnown || OccurrenceHashes.Draw(hash) >= _unseenFraction))
             return hash;
 
         if (!IsChance(analysis, hash, row, readCells))

@@ -56,7 +56,7 @@ internal sealed class CopySearch(SplitTable table, ModelPlan model)
             if (!hasConflict[row])
                 return true;
             return sizes[row] <= MaxRelatives
-                && Ramp.Draw(inputs[row]) >= entities
+                && OccurrenceHashes.Draw(inputs[row]) >= entities
                 && byInputs.Value.IsCopied(inputs[row], row, ReadInputs);
         }
     }

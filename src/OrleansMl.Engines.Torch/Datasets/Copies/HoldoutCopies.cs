@@ -77,7 +77,8 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
         {
             var spared = TooMany.At(rows.Average(row => isCopy[row] ? 1 : 0));
             foreach (var row in rows)
-                isRemoved[row] = isCopy[row] && Ramp.Draw((ulong)copies.Originals[row]) >= spared;
+                isRemoved[row] =
+                    isCopy[row] && OccurrenceHashes.Draw((ulong)copies.Originals[row]) >= spared;
         }
         return isRemoved;
     }

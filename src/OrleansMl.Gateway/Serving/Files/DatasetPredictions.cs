@@ -6,12 +6,12 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
@@ -93,13 +93,13 @@ internal sealed class DatasetPredictions(
             using var batches = shards
                 .ReadRows(file.Path, stored, 0, long.MaxValue)
                 .GetEnumerator();
-            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+            while (await DedicatedThread.RunAsync(batches.MoveNext, cancellationToken))
             {
                 var batch = batches.Current;
                 var rows = batch.RowsOf(split);
                 if (rows.Length > 0)
                     yield return (
-                        await ScoringCalls.OffPoolAsync(
+                        await DedicatedThread.RunAsync(
                             () => ToTable(batch, rows, stored, columns, images, before),
                             cancellationToken
                         ),

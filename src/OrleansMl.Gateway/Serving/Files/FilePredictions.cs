@@ -1,13 +1,11 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Files;
@@ -61,7 +59,7 @@ internal sealed class FilePredictions(
                 || isTokenized,
             KeepsSpaces = isTokenized,
         };
-        using var table = await ScoringCalls.OffPoolAsync(
+        using var table = await DedicatedThread.RunAsync(
             () => reader.Open(request),
             context.RequestAborted
         );
@@ -83,7 +81,7 @@ internal sealed class FilePredictions(
     )
     {
         using var batches = table.Read(columns, cancellationToken).GetEnumerator();
-        while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+        while (await DedicatedThread.RunAsync(batches.MoveNext, cancellationToken))
             yield return (batches.Current, [.. Enumerable.Range(0, batches.Current.Rows)]);
     }
 }

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Services.Operations;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 

@@ -5,11 +5,11 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Comparisons.Forecasts;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Comparisons.Forecasts;
 

@@ -2,14 +2,13 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Comparisons.Forecasts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Forecasts;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
-using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Services.Comparisons.Forecasts;
 

@@ -5,10 +5,10 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Scoring;
-using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Comparisons.Shards;
@@ -39,7 +39,7 @@ internal sealed class RangePredictor(
     )
     {
         using var file = await artifacts.AcquireAsync(shard.File, cancellationToken);
-        var wanted = await ScoringCalls.OffPoolAsync(
+        var wanted = await DedicatedThread.RunAsync(
             () => Select(file.Path, shard),
             cancellationToken
         );
@@ -59,7 +59,7 @@ internal sealed class RangePredictor(
             )
             .GetEnumerator();
         var next = 0;
-        while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+        while (await DedicatedThread.RunAsync(batches.MoveNext, cancellationToken))
         {
             var batch = batches.Current;
             List<int> rows = [];

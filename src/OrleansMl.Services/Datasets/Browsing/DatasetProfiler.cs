@@ -3,6 +3,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Browsing;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Datasets.Browsing;
 
@@ -68,7 +69,7 @@ public sealed class DatasetProfiler(ILocalArtifacts artifacts, IDatasetShards re
                     )
                 );
 
-            await ShardScan.OffPoolAsync(
+            await DedicatedThread.RunAsync(
                 () => profiles.AddRange(groups[0].Select((_, i) => Profile(groups, i))),
                 cancellationToken
             );

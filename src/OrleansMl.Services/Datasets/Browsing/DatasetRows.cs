@@ -5,6 +5,7 @@ using OrleansMl.Core.Browsing;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Datasets.Browsing;
 
@@ -170,7 +171,7 @@ public sealed class DatasetRows(
             rows.SelectMany(row => row.Cells.Select(HashOf)),
             cancellationToken
         );
-        await ShardScan.OffPoolAsync(
+        await DedicatedThread.RunAsync(
             () =>
             {
                 for (var i = 0; i < rows.Count; i++)

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Datasets.Browsing;
 
@@ -78,15 +79,6 @@ internal static class ShardScan
     )
     {
         using var lease = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-        await OffPoolAsync(() => read(lease.Path), cancellationToken);
+        await DedicatedThread.RunAsync(() => read(lease.Path), cancellationToken);
     }
-
-    /// <summary>Runs CPU work on a thread of its own.</summary>
-    public static Task OffPoolAsync(Action work, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(
-            work,
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
 }

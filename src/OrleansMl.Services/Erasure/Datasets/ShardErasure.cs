@@ -2,10 +2,9 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Reports.Robustness;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Erasure.Datasets;
 

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining.Leaks;
 using OrleansMl.Core.Retraining.Tables;
 using OrleansMl.Core.Security;
@@ -14,7 +15,6 @@ using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Validation;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Features.Inputs;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Features.Inputs;
 
@@ -35,7 +35,7 @@ internal sealed class OfflineViewReader(
             stored: null,
             cancellationToken
         );
-        var reading = await ScoringCalls.OffPoolAsync(
+        var reading = await DedicatedThread.RunAsync(
             () =>
                 joined
                     .ReadAsync(CreateRequestRows(rows), new JoinCounts(), cancellationToken)

@@ -2,8 +2,8 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features.Segments;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Features.Segments;
-using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Features.Joins;
@@ -24,7 +24,7 @@ internal sealed class ReadTimesWork(IDatasetReader reader, ILocalArtifacts artif
                 {
                     using var file = await artifacts.AcquireAsync(shard.Artifact, stop);
                     return new(
-                        await ScoringCalls.OffPoolAsync(() => FindRange(file.Path, job), stop)
+                        await DedicatedThread.RunAsync(() => FindRange(file.Path, job), stop)
                     );
                 }
             )

@@ -4,7 +4,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Features.Segments;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Features.Segments;
 
@@ -92,7 +92,7 @@ public sealed class ViewFiles(
         {
             using var first = await artifacts.AcquireAsync(earlier, stop);
             using var second = await artifacts.AcquireAsync(later, stop);
-            return await ScoringCalls.OffPoolAsync(
+            return await DedicatedThread.RunAsync(
                 () =>
                     FileComparison.HaveSameEvents(files.Open(first.Path), files.Open(second.Path)),
                 stop
@@ -113,7 +113,7 @@ public sealed class ViewFiles(
         using var file = await artifacts.AcquireAsync(shard.Artifact, stop);
 
         return new(
-            await ScoringCalls.OffPoolAsync(
+            await DedicatedThread.RunAsync(
                 () => new RunDigester(view.Plan!).Digest(shard, Read(view, file.Path)),
                 stop
             )
@@ -143,11 +143,11 @@ public sealed class ViewFiles(
         using var opened = await OpenAsync(plan, segments, mapped: null, stop);
         using var writer = Create(plan, opened.Segments.Files.Sum(file => file.Metadata.Events));
         var linker = new SegmentLinker(opened.Segments.Files, plan);
-        var overlap = await ScoringCalls.OffPoolAsync(() => linker.Link(writer.Add, stop), stop);
+        var overlap = await DedicatedThread.RunAsync(() => linker.Link(writer.Add, stop), stop);
         if (!overlap.HasCorrections)
             return new(overlap, File: null, Bytes: 0);
 
-        await ScoringCalls.OffPoolAsync(() => writer.Write(isComplete: true, stop), stop);
+        await DedicatedThread.RunAsync(() => writer.Write(isComplete: true, stop), stop);
         await using var file = File.OpenRead(writer.FilePath);
         var stored = await store.PutAsync(file, stop);
         return new(overlap, stored.Id, stored.Bytes);
@@ -174,7 +174,7 @@ public sealed class ViewFiles(
         foreach (var shard in shards)
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, stop);
-            await ScoringCalls.OffPoolAsync(
+            await DedicatedThread.RunAsync(
                 () =>
                 {
                     foreach (var batch in Read(view, file.Path))
@@ -188,7 +188,7 @@ public sealed class ViewFiles(
             );
         }
         return (
-            await ScoringCalls.OffPoolAsync(() => writer.Write(isComplete: false, stop), stop),
+            await DedicatedThread.RunAsync(() => writer.Write(isComplete: false, stop), stop),
             rows.Skipped
         );
     }

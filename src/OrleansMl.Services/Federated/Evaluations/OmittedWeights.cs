@@ -2,10 +2,10 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Federated.Tables;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Submission;
-using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Federated.Evaluations;

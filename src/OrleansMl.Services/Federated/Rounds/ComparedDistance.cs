@@ -1,8 +1,8 @@
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Updates;
-using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Federated.Rounds;

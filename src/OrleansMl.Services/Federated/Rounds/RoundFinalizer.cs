@@ -6,10 +6,10 @@ using OrleansMl.Core.Federated.Rounds.Robust;
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Numerics;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Updates;
-using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Noise;
 
 namespace OrleansMl.Services.Federated.Rounds;

@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Federated.Selection;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Updates;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Federated.Rounds;
 

@@ -1,11 +1,10 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Federated.Rounds;
 

@@ -5,9 +5,9 @@ using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Federated.Selection;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Jobs;
-using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Services.Federated.Selection;

@@ -3,10 +3,10 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Federated.Rounds;
-using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Services.Federated.Submission;

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Measurements;
-using OrleansMl.Services.Operations;
+using OrleansMl.Core.Operations;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Services.Federated.Submission;

@@ -5,7 +5,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Manual;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
@@ -29,7 +29,7 @@ internal sealed class LabelExport(LabelingWorkspaces workspaces, PositionReader 
                 column.Shape.Count == 0 && workspace.Labeling.Key.Contains(column.Name)
             ),
         ];
-        var entries = await ScoringCalls.OffPoolAsync(
+        var entries = await DedicatedThread.RunAsync(
             () =>
                 labels
                     .Entries.Where(entry => labels.MarksOf(entry).Length > 0)
@@ -49,7 +49,7 @@ internal sealed class LabelExport(LabelingWorkspaces workspaces, PositionReader 
                 cancellationToken
             );
             var rows = chunk.Select(e => KeyValuePair.Create(index.IdOf(e), labels.MarksOf(e)));
-            yield return await ScoringCalls.OffPoolAsync(
+            yield return await DedicatedThread.RunAsync(
                 () => Lines(rows, columns, values, isResolved),
                 cancellationToken
             );

@@ -2,7 +2,6 @@ using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Manual;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
@@ -38,7 +37,7 @@ internal sealed class LabelLedgers(ILabelLog log) : IManualLabels, IDatabaseCach
                             cancellationToken
                         );
 
-                return await ScoringCalls.OffPoolAsync(
+                return await DedicatedThread.RunAsync(
                     () =>
                     {
                         foreach (var edit in entries.SelectMany(LabelEdits.Decode))

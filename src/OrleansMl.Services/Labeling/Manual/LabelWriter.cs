@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Manual;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
@@ -60,7 +60,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
             ledger => ledger.Rows.Keys.Where(row => workspace.Index.Find(row) < 0).ToHashSet(),
             cancellationToken
         );
-        var (edits, notes) = await ScoringCalls.OffPoolAsync(
+        var (edits, notes) = await DedicatedThread.RunAsync(
             () => Read(workspace, request, options, absent, cancellationToken),
             cancellationToken
         );

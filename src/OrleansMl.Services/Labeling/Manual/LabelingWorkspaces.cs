@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Labeling.Manual;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
@@ -74,7 +73,7 @@ internal sealed class LabelingWorkspaces(
     private async Task<LabelingWorkspace> BuildAsync(ResolvedLabeling resolved)
     {
         var rows = await reader.ReadAsync(resolved, withIds: true, CancellationToken.None);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => new LabelingWorkspace(resolved, new RowIndex(rows.Ids!, rows.Known, rows.Splits)),
             CancellationToken.None
         );

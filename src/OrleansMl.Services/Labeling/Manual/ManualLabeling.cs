@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling.Manual;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
@@ -53,7 +53,7 @@ internal sealed class ManualLabeling(
     {
         var workspace = await workspaces.OpenAsync(call, cancellationToken);
         var labels = await workspaces.ReadLabelsAsync(workspace, cancellationToken);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => ProgressCounts.Of(labels, workspace.Dataset.Id.ToString()),
             cancellationToken
         );
@@ -66,7 +66,7 @@ internal sealed class ManualLabeling(
     {
         var workspace = await workspaces.OpenAsync(call, cancellationToken);
         var labels = await workspaces.ReadLabelsAsync(workspace, cancellationToken);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => AgreementStatistics.Of(labels.Entries.Select(labels.MarksOf)),
             cancellationToken
         );

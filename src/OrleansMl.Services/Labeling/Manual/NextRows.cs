@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Core.Labeling.Manual;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
@@ -67,12 +67,12 @@ internal sealed class NextRows(
     )
     {
         if (order is not (LabelOrder.Active or LabelOrder.Uncertainty or LabelOrder.Diversity))
-            return await ScoringCalls.OffPoolAsync(
+            return await DedicatedThread.RunAsync(
                 () => choice.Choose(order, conflicts),
                 cancellationToken
             );
 
-        var plan = await ScoringCalls.OffPoolAsync(
+        var plan = await DedicatedThread.RunAsync(
             () => choice.PlanSample(workspace.Sample, WorkspaceRows.SampleLimit(workspace)),
             cancellationToken
         );
@@ -81,7 +81,7 @@ internal sealed class NextRows(
         if (plan is not null)
             workspace.Sample = await rows.SampleAsync(workspace, plan, cancellationToken);
 
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () => choice.Choose(order, conflicts, workspace.Sample!),
             cancellationToken
         );
@@ -150,7 +150,7 @@ internal sealed class NextRows(
     private async Task<int[]> RankAsync(LabelingWorkspace workspace)
     {
         var functions = await votes.GetAsync(workspace.Resolved, null, CancellationToken.None);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () =>
                 VoteConflicts.Rank(
                     workspace.Index,

@@ -3,7 +3,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Labeling.Manual;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
@@ -36,7 +36,7 @@ internal sealed class PositionReader(ILocalArtifacts artifacts, IDatasetShards s
 
             using var lease = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
             batches.AddRange(
-                await ScoringCalls.OffPoolAsync(
+                await DedicatedThread.RunAsync(
                     () => Read(lease.Path, columns, rows, maxText, cancellationToken),
                     cancellationToken
                 )

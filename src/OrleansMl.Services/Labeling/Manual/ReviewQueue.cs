@@ -3,7 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Core.Labeling.Active;
 using OrleansMl.Core.Labeling.Manual;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
@@ -22,7 +22,7 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
     {
         count = WorkspaceRows.QueueLimit(workspace, count);
         var labels = await workspaces.ReadLabelsAsync(workspace, cancellationToken);
-        var (entries, parts) = await ScoringCalls.OffPoolAsync(
+        var (entries, parts) = await DedicatedThread.RunAsync(
             () => SelectPart(labels, part, WorkspaceRows.SampleLimit(workspace)),
             cancellationToken
         );
@@ -30,7 +30,7 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
             () => PredictAsync(workspace, labels, entries, cancellationToken),
             cancellationToken
         );
-        var suspects = await ScoringCalls.OffPoolAsync(
+        var suspects = await DedicatedThread.RunAsync(
             () => Rank(labels, heldOut).DistinctBy(suspect => suspect.Entry).Take(count).ToList(),
             cancellationToken
         );
@@ -89,7 +89,7 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
             labels.ClassOf(sample.Entries[row])
         ));
         var classes = labels.Classes.Count;
-        var probabilities = await ScoringCalls.OffPoolAsync(
+        var probabilities = await DedicatedThread.RunAsync(
             () => HeldOutPredictions.Of(sample.Features, examples, classes, cancellationToken),
             cancellationToken
         );

@@ -6,7 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Labeling.Active;
 using OrleansMl.Core.Labeling.Manual;
-using OrleansMl.Services.Scoring;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling.Manual;
 
@@ -60,7 +60,7 @@ internal sealed class WorkspaceRows(PositionReader reader, ILocalArtifacts artif
             cancellationToken
         );
         using var images = await OpenImagesAsync(workspace, inputs, rows, cancellationToken);
-        return await ScoringCalls.OffPoolAsync(
+        return await DedicatedThread.RunAsync(
             () =>
             {
                 var decoded = inputs
@@ -108,7 +108,7 @@ internal sealed class WorkspaceRows(PositionReader reader, ILocalArtifacts artif
         {
             Classes = workspace.Labeling.Classes,
             Columns = [.. columns[false].Select(column => column.First.Name)],
-            Rows = await ScoringCalls.OffPoolAsync(
+            Rows = await DedicatedThread.RunAsync(
                 () => chosen.Select(choice => Show(choice.Entry, choice.Reason)).ToArray(),
                 cancellationToken
             ),

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Reporting;
 using OrleansMl.Core.Training.Evaluators;
-using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Retraining.Reporting;
 
@@ -24,7 +24,7 @@ internal sealed class OutcomeScoring(RaceScoring race)
         var ofFirst = await PredictFirstAsync(cycle, rows, labeled, cancellationToken);
         return
         [
-            .. await ScoringCalls.OffPoolAsync(
+            .. await DedicatedThread.RunAsync(
                 () => OutcomeScores.Add(cycle, labeled, rows, ofFirst),
                 cancellationToken
             ),
@@ -41,7 +41,7 @@ internal sealed class OutcomeScoring(RaceScoring race)
     )
     {
         var trainings = cycle.OwnTrainings.Select(move => move.To).OrderDescending().ToList();
-        var (schema, batch) = await ScoringCalls.OffPoolAsync(
+        var (schema, batch) = await DedicatedThread.RunAsync(
             () => OutcomeBatches.Of(outcomes, rows, cycle.Champion),
             cancellationToken
         );

@@ -7,7 +7,6 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Races;
 using OrleansMl.Core.Retraining.Reporting;
-using OrleansMl.Services.Scoring;
 using static System.FormattableString;
 
 namespace OrleansMl.Services.Retraining.Reporting;
@@ -174,7 +173,7 @@ internal sealed class RetrainingReports(
             foreach (var shard in dataset!.Shards)
             {
                 var batches = await datasets.ReadAsync(shard, columns, cancellationToken);
-                await ScoringCalls.OffPoolAsync(
+                await DedicatedThread.RunAsync(
                     () =>
                     {
                         batches.ForEach(batch => outcomes.Add(batch, columns));

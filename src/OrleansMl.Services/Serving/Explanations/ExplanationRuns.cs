@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 
@@ -29,7 +30,7 @@ internal sealed class ExplanationRuns(
             var count = Math.Min(batch, masks.Count - begin);
             bool[][] some = [.. masks.Skip(begin).Take(count)];
             var inputs = rows.HasImages
-                ? await InputSplitters.OffPoolAsync(() => rows.Apply(some), cancellationToken)
+                ? await DedicatedThread.RunAsync(() => rows.Apply(some), cancellationToken)
                 : rows.Apply(some);
             var response = await predictor.PredictAsync(
                 version,

@@ -35,21 +35,15 @@ public sealed class InputSplitters(IModelSource source, ILocalArtifacts artifact
 
         using var file = await artifacts.AcquireAsync(record.Onnx, cancellationToken);
         await using var onnx = File.OpenRead(file.Path);
-        var splitter = await OffPoolAsync(() => InputSplitter.Read(onnx), cancellationToken);
+        var splitter = await DedicatedThread.RunAsync(
+            () => InputSplitter.Read(onnx),
+            cancellationToken
+        );
         if (_cached.Count >= MaxCached)
             _cached.Clear();
         _cached[version] = splitter;
         return splitter;
     }
-
-    /// <summary>Runs decoding or tokenization on a thread of its own (invariant 4).</summary>
-    internal static Task<T> OffPoolAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(
-            work,
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
 
     /// <inheritdoc/>
     public void DropCached() => _cached.Clear();

@@ -4,9 +4,9 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Explanations.Perturbation;
-using OrleansMl.Core.Explanations.Trees;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
@@ -52,7 +52,7 @@ public sealed class ModelExplainer(
         var (cut, rowMaps) =
             splitter.Inputs.Count == 0
                 ? Split(request.Inputs, splitter, explain)
-                : await InputSplitters.OffPoolAsync(
+                : await DedicatedThread.RunAsync(
                     () => Split(request.Inputs, splitter, explain),
                     cancellationToken
                 );

@@ -9,6 +9,7 @@ using OrleansMl.Core.Explanations;
 using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Explanations.Scores;
 using OrleansMl.Core.Models.Outputs;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Training.Metrics;
@@ -103,12 +104,7 @@ public sealed class ShapExplainer(
         await _turn.WaitAsync(job.Stop);
         try
         {
-            return await Task.Factory.StartNew(
-                () => Compute(job, record, file?.Path),
-                job.Stop,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            );
+            return await DedicatedThread.RunAsync(() => Compute(job, record, file?.Path), job.Stop);
         }
         finally
         {

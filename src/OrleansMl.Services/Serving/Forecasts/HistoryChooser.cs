@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Training.Tasks.Forecasts;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Serving.Forecasts;
 

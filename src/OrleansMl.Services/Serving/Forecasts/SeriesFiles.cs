@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Tasks.Forecasts;
-using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Serving.Forecasts;
 

@@ -179,13 +179,16 @@ public sealed class SeriesHistories(
             cancellationToken
         );
 
-        var grid = await OffPoolAsync(reader.DetectGrid);
+        var grid = await DedicatedThread.RunAsync(reader.DetectGrid, CancellationToken.None);
         if (grid.Unit != plan.Grid!.Unit || grid.Step != plan.Grid.Step)
             throw new InvalidInputException(
                 $"dataset: {version} has a step of {plan.Grid.Describe()}, but {dataset} has a step of {grid.Describe()}."
             );
 
-        var table = await OffPoolAsync(() => reader.ToTable(plan.Grid));
+        var table = await DedicatedThread.RunAsync(
+            () => reader.ToTable(plan.Grid),
+            CancellationToken.None
+        );
         if (table.Series.Count == 0)
             throw new InvalidInputException(
                 $"dataset: {version} can read no series of {dataset}. {table.Problems.Values.Concat(table.Notes).FirstOrDefault()}"
@@ -203,8 +206,9 @@ public sealed class SeriesHistories(
             return new(plan, weights: null);
 
         using var file = await artifacts.AcquireAsync(weights, cancellationToken);
-        return await OffPoolAsync(() =>
-            new StoredBacktests(plan, SafetensorsFile.Read(file.Path).Tensors)
+        return await DedicatedThread.RunAsync(
+            () => new StoredBacktests(plan, SafetensorsFile.Read(file.Path).Tensors),
+            CancellationToken.None
         );
     }
 
@@ -226,12 +230,15 @@ public sealed class SeriesHistories(
             trainedOn: null,
             cancellationToken
         );
-        return await OffPoolAsync(() =>
-        {
-            if (earlier is not null)
-                reader.AddEarlier(earlier);
-            return reader.ToTable(entry.Plan.Grid!, keepsRows: true);
-        });
+        return await DedicatedThread.RunAsync(
+            () =>
+            {
+                if (earlier is not null)
+                    reader.AddEarlier(earlier);
+                return reader.ToTable(entry.Plan.Grid!, keepsRows: true);
+            },
+            CancellationToken.None
+        );
     }
 
     /// <summary>Returns a version's history; null if it has none, or forecasts other series than a plan.</summary>
@@ -325,14 +332,6 @@ public sealed class SeriesHistories(
 
     private static bool MeansNoHistory(Exception error) =>
         error is InvalidInputException or NotFoundException or AccessRefusedException;
-
-    private static Task<T> OffPoolAsync<T>(Func<T> work) =>
-        Task.Factory.StartNew(
-            work,
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
 
     private static InvalidInputException NoHistory(ModelVersionId version, string reason) =>
         new(

@@ -1,3 +1,5 @@
+using OrleansMl.Updates.Numbers;
+
 namespace OrleansMl.Core.Datasets.Splitting.Repeats;
 
 /// <summary>
@@ -50,7 +52,7 @@ public sealed class DistinctRows
         }
 
         var probability = Math.Min(1, _rate * _counter.CountOf(hash));
-        if (SplitAssigner.ToUnit(SplitAssigner.Mix(hash)) >= probability)
+        if (SplitMix64.ToUnit(SplitMix64.Hash(hash)) >= probability)
             return;
 
         Indices.Add(hash, Cells.Count);

@@ -1,3 +1,5 @@
+using OrleansMl.Updates.Numbers;
+
 namespace OrleansMl.Core.Datasets.Splitting.Repeats;
 
 /// <summary>
@@ -96,7 +98,7 @@ internal sealed class NeighborEvidence
         {
             foreach (var column in columns)
                 keys[row] = unchecked(
-                    keys[row] + SplitAssigner.Mix(_cells[row][column] + (ulong)column)
+                    keys[row] + SplitMix64.Hash(_cells[row][column] + (ulong)column)
                 );
         }
         return keys;

@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Datasets.Splitting.Repeats;
 
@@ -12,7 +13,6 @@ public sealed class OccurrenceCounter(int capacity = OccurrenceCounter.DefaultCa
     private const double MaxLoad = 0.65;
     private const int MinSlots = 32;
     private const int Growth = 4;
-    private const ulong GoldenRatio = 0x9E3779B97F4A7C15;
 
     /// <summary>The cache misses that a processor can overlap, with room to spare.</summary>
     private const int Lookahead = 32;
@@ -70,7 +70,7 @@ public sealed class OccurrenceCounter(int capacity = OccurrenceCounter.DefaultCa
 
     private int FirstSlotOf(ulong hash) =>
         (int)(
-            unchecked(hash * GoldenRatio)
+            unchecked(hash * SplitMix64.Increment)
             >> (BitOperations.LeadingZeroCount((ulong)_slots.Length) + 1)
         );
 

@@ -124,7 +124,7 @@ public sealed class RepeatAnalysis
         if (Multiplicity > 1 && count == 1)
             return true;
         return ExpectedRepeats(hash) < MinOwnRepeats + (MinOwnFraction * count)
-            && Ramp.Draw(hash) >= ChanceOf(hash, row, readCells);
+            && OccurrenceHashes.Draw(hash) >= ChanceOf(hash, row, readCells);
     }
 
     private double ChanceAt(double explained) =>

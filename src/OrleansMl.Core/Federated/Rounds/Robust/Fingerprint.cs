@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Federated.Rounds.Robust;
 
@@ -35,5 +36,5 @@ internal struct Fingerprint
 
     /// <summary>Combines the fingerprints of two consecutive parts.</summary>
     public static ulong Join(ulong first, ulong second) =>
-        ((first ^ second) * 0x9E3779B97F4A7C15) + (first >> 32);
+        ((first ^ second) * SplitMix64.Increment) + (first >> 32);
 }

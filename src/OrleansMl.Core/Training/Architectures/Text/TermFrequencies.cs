@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using OrleansMl.Core.Datasets;
+using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Training.Architectures.Text;
 
@@ -52,7 +52,7 @@ public static class TermFrequencies
         foreach (var each in texts)
         {
             rows++;
-            sample.Enqueue(each, SplitAssigner.Mix((ulong)rows));
+            sample.Enqueue(each, SplitMix64.Hash((ulong)rows));
             if (sample.Count > MaxSampledTexts)
                 sample.Dequeue();
 

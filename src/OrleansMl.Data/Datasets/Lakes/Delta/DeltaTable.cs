@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets.Sources;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Lakes;
+using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Partitions;
 using static System.FormattableString;
 
@@ -86,7 +87,7 @@ internal sealed class DeltaTable
         if (listing.Count == 0)
             return null;
 
-        var log = await OffPool.RunAsync(
+        var log = await DedicatedThread.RunAsync(
             () => new DeltaLogFiles(folder.Name, listing),
             cancellationToken
         );
@@ -97,7 +98,7 @@ internal sealed class DeltaTable
             cancellationToken
         );
         var commits = await ReadAsync(folder, log.Commits, cancellationToken);
-        return await OffPool.RunAsync(
+        return await DedicatedThread.RunAsync(
             () => new DeltaTable(folder, log, [.. checkpoint, .. sidecars, .. commits]),
             cancellationToken
         );
@@ -174,7 +175,7 @@ internal sealed class DeltaTable
             .Select(listed => listed.Key)
             .Zip(await _folder.FetchAsync(needed, cancellationToken))
             .ToDictionary();
-        return await OffPool.RunAsync(
+        return await DedicatedThread.RunAsync(
             () => files.Select(file => Describe(file, paths)).ToList(),
             cancellationToken
         );
@@ -190,7 +191,7 @@ internal sealed class DeltaTable
     )
     {
         var paths = await folder.FetchAsync(files, cancellationToken);
-        return await OffPool.RunAsync(
+        return await DedicatedThread.RunAsync(
             () =>
                 files
                     .Zip(paths, (file, path) =>

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Core.Training.Tasks.Forecasts.Effects;
 
 /// <summary>The sums of a least-squares regression, divided by the variance of its errors.</summary>
@@ -41,17 +43,6 @@ internal sealed class NormalEquations(int terms)
             rows[i] = [.. Gram[i], Moments[i] + (means[i] / variances[i])];
             rows[i][i] += (Ridge * rows[i][i]) + (1 / variances[i]);
         }
-
-        // The matrix is positive definite, so elimination needs no pivoting.
-        for (var pivot = 0; pivot < terms; pivot++)
-        {
-            for (var i = 0; i < terms; i++)
-            {
-                var factor = i == pivot ? 0 : rows[i][pivot] / rows[pivot][pivot];
-                for (var j = pivot; j <= terms; j++)
-                    rows[i][j] -= factor * rows[pivot][j];
-            }
-        }
-        return [.. rows.Select((row, i) => row[terms] / row[i])];
+        return Matrices.Eliminate(rows);
     }
 }
