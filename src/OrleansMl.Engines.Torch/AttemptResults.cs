@@ -1,30 +1,10 @@
-using OrleansMl.Contracts;
-using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Distributed;
-using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Core.Training.Online;
 using OrleansMl.Engines.Torch.Acceleration;
-using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Datasets.Embeddings;
-using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Diagnostics;
-using OrleansMl.Engines.Torch.Estimators;
-using OrleansMl.Engines.Torch.Inference;
-using OrleansMl.Engines.Torch.Online;
-using OrleansMl.Engines.Torch.Privacy;
-using OrleansMl.Engines.Torch.Solvers;
-using OrleansMl.Engines.Torch.Solvers.KernelRidge;
 using OrleansMl.Engines.Torch.Training;
-using OrleansMl.Engines.Torch.Training.Recording;
-using OrleansMl.Engines.Torch.Training.Steps;
-using OrleansMl.Engines.Torch.WarmStart;
 
 namespace OrleansMl.Engines.Torch;
 
@@ -99,7 +79,7 @@ internal sealed class AttemptResults(
                         is null
                         ? evaluations
                         : [],
-                    plan.Model.Trees is null ? choice.LossRecorder.Losses : [],
+                    plan.Family.Traits.TakesGradientSteps ? choice.LossRecorder.Losses : [],
                     trainer.Progress.Step,
                     warnings,
                     isUpdate: plan.Update is not null

@@ -1,34 +1,17 @@
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Serving;
-using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Jobs;
-using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Validation;
 using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Copies;
-using OrleansMl.Engines.Torch.Datasets.Embeddings;
-using OrleansMl.Engines.Torch.Datasets.Text;
-using OrleansMl.Engines.Torch.Diagnostics;
 using OrleansMl.Engines.Torch.Estimators;
-using OrleansMl.Engines.Torch.Inference;
-using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Privacy;
-using OrleansMl.Engines.Torch.Solvers;
-using OrleansMl.Engines.Torch.Solvers.KernelRidge;
-using OrleansMl.Engines.Torch.Training;
-using OrleansMl.Engines.Torch.Training.Recording;
-using OrleansMl.Engines.Torch.Training.Steps;
-using OrleansMl.Engines.Torch.WarmStart;
 
 namespace OrleansMl.Engines.Torch;
 
@@ -119,11 +102,11 @@ internal sealed class CheckedTables(
             .. QueryRows.Notes(plan, tables),
         ];
 
-        var quiet = new QuietObserver(observer, () => NetworkTrainer.InitialProgress);
+        var quiet = new QuietObserver(observer, () => ModelFitter.InitialProgress);
         diagnosis?.Inspect(
             part,
             tables,
-            new NetworkTrainer(job, quiet, time, () => batcher.Value, context.Record)
+            new ModelFitter(job, quiet, time, () => batcher.Value, context.Record)
         );
         return tables;
     }
@@ -136,7 +119,7 @@ internal sealed class CheckedTables(
     public TrainingTables LoadSample(ModelPlan model, KeyColumns? keys = null)
     {
         var job = context.Job;
-        _sample ??= new FoldSampler(job.ParseConfig(), job.Dataset, ReadWithPulse).Draw(
+        _sample ??= new FoldSampler(job.GetConfig(), job.Dataset, ReadWithPulse).Draw(
             plan.CrossValidation!.MaxRows!.Value
         );
         var tables = loader.Load(

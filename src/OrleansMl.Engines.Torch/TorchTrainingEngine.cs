@@ -5,31 +5,22 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Distributed;
-using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Jobs;
-using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Engines.Torch.Acceleration;
-using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
 using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Diagnostics;
-using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Inference;
-using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Privacy;
-using OrleansMl.Engines.Torch.Solvers;
-using OrleansMl.Engines.Torch.Solvers.KernelRidge;
 using OrleansMl.Engines.Torch.Training;
-using OrleansMl.Engines.Torch.Training.Recording;
-using OrleansMl.Engines.Torch.Training.Steps;
 using OrleansMl.Engines.Torch.WarmStart;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch;
 
-/// <summary>Trains a model on one device with LibTorch.</summary>
+/// <summary>Trains a model on one device. Only networks and kernel models use LibTorch.</summary>
 public sealed class TorchTrainingEngine
 {
     private readonly IDatasetReader _reader;
@@ -38,7 +29,7 @@ public sealed class TorchTrainingEngine
     private readonly IInferenceEngine? _reference;
     private readonly TableCache _tables = new();
 
-    /// <summary>Creates the engine. LibTorch is loaded by the first run.</summary>
+    /// <summary>Creates the engine. LibTorch is loaded by the first run that needs it.</summary>
     /// <param name="reader">Reads the dataset's shards.</param>
     /// <param name="time">Measures training time and checkpoint intervals.</param>
     /// <param name="options">Limits; null: the defaults.</param>
@@ -89,11 +80,11 @@ public sealed class TorchTrainingEngine
     {
         // Planning may run an imported graph.
         if (job.Start is ImportedGraphInput)
-            torch.set_num_threads(job.Threads);
+            LibTorch.Start("the run fine-tunes an imported model", job.Threads);
 
         var plan = TrainingPlanner.Plan(
             TrainingVocabularies.Fit(
-                job.ParseConfig(File.OpenRead),
+                job.GetConfig(File.OpenRead),
                 _reader,
                 job,
                 new WorkerPulse(BudgetOf(job), observer),
@@ -102,6 +93,8 @@ public sealed class TorchTrainingEngine
             job.Dataset,
             start: StartWeights.Read(job.Start)
         );
+
+        LibTorch.RequireFor(plan);
 
         if (job.SampledRows is not null)
             plan = plan with { CrossValidation = plan.CrossValidation! with { MaxRows = null } };
@@ -159,7 +152,7 @@ public sealed class TorchTrainingEngine
     {
         var (job, observer, diagnosis, budget, _) = context;
         var batcher = new Lazy<MicroBatcher>(() => CreateBatcher(job, plan, observer));
-        if (TrainerChoice.NeedsTorch(plan))
+        if (plan.NeedsTorch())
             _ = batcher.Value;
 
         var cache = _tables.For(job, plan, budget);

@@ -1,37 +1,13 @@
-using OrleansMl.Contracts;
-using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving;
-using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Distributed;
-using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Core.Training.Jobs;
-using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
-using OrleansMl.Core.Training.Tasks.Anomalies;
-using OrleansMl.Core.Training.Tasks.Forecasts;
-using OrleansMl.Core.Training.Tasks.Recommendations;
 using OrleansMl.Engines.Torch.Acceleration;
-using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Datasets.Embeddings;
-using OrleansMl.Engines.Torch.Datasets.Text;
-using OrleansMl.Engines.Torch.Diagnostics;
 using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Increments;
-using OrleansMl.Engines.Torch.Inference;
 using OrleansMl.Engines.Torch.Online;
-using OrleansMl.Engines.Torch.Privacy;
-using OrleansMl.Engines.Torch.Solvers;
-using OrleansMl.Engines.Torch.Solvers.KernelRidge;
-using OrleansMl.Engines.Torch.Tasks.Anomalies;
-using OrleansMl.Engines.Torch.Tasks.Forecasts;
-using OrleansMl.Engines.Torch.Tasks.Recommendations;
+using OrleansMl.Engines.Torch.Tasks;
 using OrleansMl.Engines.Torch.Training;
-using OrleansMl.Engines.Torch.Training.Recording;
-using OrleansMl.Engines.Torch.Training.Steps;
-using OrleansMl.Engines.Torch.WarmStart;
 
 namespace OrleansMl.Engines.Torch;
 
@@ -49,12 +25,6 @@ internal sealed class TrainerChoice(
 
     public EpochLossRecorder LossRecorder { get; } = new(context.Observer);
 
-    /// <summary>Trees and fitted linear models need no LibTorch.</summary>
-    public static bool NeedsTorch(TrainingPlan plan) =>
-        !IsFitted(plan)
-        || plan.NeedsTorch()
-        || plan.Members.Any(member => member.Plan.NeedsTorch());
-
     public ITrainingAttempt Create(ITrainingRounds? rounds, ITrainingEvents? events)
     {
         var job = context.Job;
@@ -65,25 +35,13 @@ internal sealed class TrainerChoice(
             return new OnlineTrainer(job, Plan, none, LossRecorder, time, batcher.Value, events!);
         }
 
-        switch (Plan.Model.Heads[0].Task)
-        {
-            case ForecastPlan:
-                return new ForecastTrainer(context, Plan, tables);
-            case AnomalyPlan:
-                return new AnomalyTrainer(context, Plan, tables);
-            case RecommendationPlan:
-                return new RecommenderTrainer(context, Plan, tables.Loader.Reader);
-            case { } task when !task.IsBoostedTrees():
-                throw new NotSupportedException(
-                    $"No trainer is registered for {task.GetType().Name}."
-                );
-        }
-
+        if (TaskTrainers.TryCreate(context, Plan, tables) is { } task)
+            return task;
         if (Plan is { Refits: true, SecondFit: SecondFit.None })
             return new RefitTraining(context, Plan, tables.Loader, LossRecorder, () =>
                 batcher.Value
             );
-        if (IsFitted(Plan))
+        if (!IsPlainHoldOut(Plan) || EstimatorRegistry.Of(Plan) is not IHoldOutEstimator estimator)
             return new FittedTraining(
                 job,
                 Plan,
@@ -96,39 +54,15 @@ internal sealed class TrainerChoice(
             );
 
         var rows = tables.Load(Plan);
-        if (Plan.Model.IsKernel())
-            return new KernelTrainer(job, Plan, rows, LossRecorder, time, batcher.Value);
-
-        if (Plan.Trainer.Optimizer.Kind is OptimizerKind.Newton)
-        {
-            TunePenalty(rows);
-            return new NewtonTrainer(job, Plan, rows, LossRecorder, time, batcher.Value);
-        }
-
-        return new Trainer(
-            job,
-            Plan,
-            rows,
-            LossRecorder,
-            time,
-            batcher.Value,
-            rounds,
-            context.Record,
-            LinearProbe.Fit
-        );
+        Plan = estimator.Tune(Plan, rows.Train, Beat);
+        var fitter = new ModelFitter(job, LossRecorder, time, () => batcher.Value, context.Record);
+        return estimator.CreateAttempt(fitter, Plan, rows, rounds);
     }
 
-    private static bool IsFitted(TrainingPlan plan) =>
-        plan is { Online: null, Privacy: null }
-        && (
-            plan.Refits
-            || plan.Model.Trees is not null
-            || plan.Members.Count > 0
-            || plan.CrossValidation is not null
-            || plan.Model.Heads.Any(head =>
-                head.VariancePower is not null || head.SampleWeight is not null
-            )
-        );
+    /// <summary>Returns whether a plan fits one model once, on unweighted rows and without a log link.</summary>
+    private static bool IsPlainHoldOut(TrainingPlan plan) =>
+        plan is { Refits: false, Members: [], CrossValidation: null }
+        && plan.Model.Heads.All(head => head is { VariancePower: null, SampleWeight: null });
 
     private TrainingTables LoadOnce(TrainingPlan part) =>
         cache.GetOrAdd(
@@ -136,17 +70,6 @@ internal sealed class TrainerChoice(
             () => tables.Load(part),
             loaded => loaded.Filled.Sum(table => table.Bytes)
         );
-
-    private void TunePenalty(TrainingTables rows)
-    {
-        var optimizer = PenaltyTuning.Choose(Plan, rows.Train, Beat);
-
-        Plan = Plan with
-        {
-            Trainer = Plan.Trainer with { Optimizer = optimizer },
-            Notes = [.. Plan.Notes, .. PenaltyTuning.Describe(optimizer)],
-        };
-    }
 
     private void Beat()
     {

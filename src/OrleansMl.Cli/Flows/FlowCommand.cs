@@ -12,7 +12,6 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Training.Configuration;
 
@@ -172,9 +171,7 @@ internal static class FlowCommand
     {
         if (run.Data?.Source is { } source)
             return source.Name;
-        return TrainingConfigParser.TryParse(run.Config, out var config, out _)
-            ? config.Dataset.Name
-            : run.Dataset.Name;
+        return StoredConfigs.Find(run.Config)?.Dataset.Name ?? run.Dataset.Name;
     }
 
     // 'oml auto FILE' trains on all rows, and appended rows inherit that split policy.

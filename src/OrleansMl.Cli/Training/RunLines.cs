@@ -121,12 +121,12 @@ internal sealed class RunLines(TimeProvider timeProvider)
         $"{label}: {TextFormat.Metrics(point.Values)} ({DurationText.Describe(point.ElapsedSeconds)})";
 
     private static bool TunesThreshold(TrainingRunSpec spec) =>
-        TrainingConfigParser.TryParse(spec.Config, out var config, out _)
+        StoredConfigs.Find(spec.Config) is { } config
         && config.Outputs.Any(output => output.Threshold is { Value: null });
 
     // A fold takes one step for each member of an ensemble.
     private static string NameFold(TrainingRunSpec spec, MetricPoint point) =>
-        !TrainingConfigParser.TryParse(spec.Config, out var config, out _) ? "fold"
+        StoredConfigs.Find(spec.Config) is not { } config ? "fold"
         : config.CrossValidation is { } folds
             ? $"fold {point.Step / Math.Max(1, config.Members.Count)} of {folds.Tried ?? folds.Folds}"
         : "backtest";

@@ -1,7 +1,6 @@
 using OrleansMl.Console.Charts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Console.Training;
@@ -59,12 +58,12 @@ internal static class LearningCurves
         {
             { CrossValidation: not null } => point.Series == Folds,
             // The final scores are stored at the last round, but describe the best round, or all outputs together.
-            { ModelType: ModelType.Trees }
+            { Family.Traits.FitsOutputsInTurn: true }
                 when config.Trees.EarlyStoppingRounds is not null
                     || !RunMetrics.HasOneHead(config) => point.Values.Count == 1
                 && SeriesOrder.Contains(point.Series),
             // The solver's objective includes the penalty, so it cannot share an axis with the scores.
-            { Trainer.Optimizer.Kind: OptimizerKind.Newton } => point.Series == Step,
+            { Family.Traits.IsSolved: true } => point.Series == Step,
             _ => SeriesOrder.Contains(point.Series),
         };
 
@@ -72,10 +71,10 @@ internal static class LearningCurves
         config switch
         {
             { CrossValidation: not null } => "fold",
-            { ModelType: ModelType.Trees } when RunMetrics.HasOneHead(config) => "boosting round",
-            { ModelType: ModelType.Trees } => "boosting round, one output after another",
-            { Trainer.Optimizer.Kind: OptimizerKind.Newton } => "solver iteration",
-            _ => "step",
+            { Family.Traits: { FitsOutputsInTurn: true } traits }
+                when !RunMetrics.HasOneHead(config) =>
+                $"{traits.StepName}, one output after another",
+            _ => config?.Family.Traits.StepName ?? "step",
         };
 
     private static ChartSeries ToSeries(
@@ -97,10 +96,7 @@ internal static class LearningCurves
                     ),
                 ]
             ),
-            Step when config?.Trainer.Optimizer.Kind is OptimizerKind.Newton => new(
-                "train",
-                points
-            ),
+            Step when config is { Family.Traits.IsSolved: true } => new("train", points),
             Step => new("training batches", points),
             "validation" when config?.Online is not null => new(
                 "events, before training on them",

@@ -128,9 +128,13 @@ public sealed record BacktestDocument : IUsesResources
     /// <summary>Returns <see cref="Training"/>, if it is set.</summary>
     /// <exception cref="InvalidInputException">It is invalid.</exception>
     public TrainingConfig? ParseTraining() =>
-        Training is null ? null
-        : TrainingConfigParser.TryParse(Training, out var config, out var errors) ? config
-        : throw DocumentError.ToException("training configuration", errors);
+        Training is null
+            ? null
+            : StoredConfigs.Find(Training)
+                ?? throw DocumentError.ToException(
+                    "training configuration",
+                    StoredConfigs.GetErrors(Training)
+                );
 
     /// <exception cref="InvalidInputException">Keys are missing, or exclude each other.</exception>
     public void Check()

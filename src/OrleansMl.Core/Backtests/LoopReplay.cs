@@ -59,10 +59,7 @@ public sealed class LoopReplay : IDisposable
         ITrainingObserver observer
     )
     {
-        var config = MatureLabels.WithDefaultOutcome(
-            job.Training.ParseConfig(),
-            job.Settings.Policy
-        );
+        var config = MatureLabels.WithDefaultOutcome(job.Training.GetConfig(), job.Settings.Policy);
         _table = table;
         _observer = observer;
         _clock = new(table, job.Settings);

@@ -96,7 +96,7 @@ public sealed class ReplayTable
     {
         var settings = job.Settings;
         var dataset = job.Training.Dataset;
-        var config = job.Training.ParseConfig();
+        var config = job.Training.GetConfig();
         if (
             config
             is not {

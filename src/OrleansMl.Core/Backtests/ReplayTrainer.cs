@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Increments;
@@ -128,7 +127,7 @@ internal sealed class ReplayTrainer(
 
     private TrainingJob CreateJob(string yaml, DatasetManifest rows, RetrainedTask? champion = null)
     {
-        var config = TrainingConfigParser.Parse(yaml);
+        var config = StoredConfigs.Get(yaml);
         return backtest.OnSameSlot(backtest.Training) with
         {
             Config = yaml,
@@ -180,7 +179,7 @@ internal sealed class ReplayTrainer(
         DateTimeOffset now
     )
     {
-        var config = job.ParseConfig();
+        var config = job.GetConfig();
         var file = ArtifactId.Of(BitConverter.GetBytes(number));
         return new()
         {

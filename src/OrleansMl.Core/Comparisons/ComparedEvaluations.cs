@@ -4,7 +4,6 @@ using OrleansMl.Core.Models;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Comparisons;
 
@@ -27,7 +26,7 @@ public static class ComparedEvaluations
 
         // An online version's scores describe its events, and newer versions arrive faster than they could be compared.
         return lineage.Dataset is not null
-            && !ModelHistories.IsOnline(lineage)
+            && TrainedVersion.ConfigOf(lineage)?.Online is null
             && (
                 TrainedRows.IncludeTestRows(lineage.Seen)
                 || TrainedRows.IncludeTestRows(champion.Lineage.Seen)

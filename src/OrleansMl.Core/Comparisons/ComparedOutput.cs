@@ -10,7 +10,6 @@ using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
@@ -69,7 +68,7 @@ internal sealed record ComparedOutput(
     )
     {
         var signature = TrainedColumns.SignatureOf(version);
-        var requested = ConfiguredOutputsOf(version);
+        var requested = TrainedVersion.Of(version).Outputs;
         var task = TaskRegistry.Of(signature);
 
         var context = task.FindRowContext(signature, requested.ElementAtOrDefault(0));
@@ -132,15 +131,6 @@ internal sealed record ComparedOutput(
             ),
         ];
     }
-
-    /// <summary>Returns the outputs of a version's training configuration; empty for an imported version.</summary>
-    public static IReadOnlyList<OutputFeatureConfig> ConfiguredOutputsOf(
-        ModelVersionSnapshot version
-    ) =>
-        version.Lineage.Config is { } yaml
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
-            ? config.Outputs
-            : [];
 
     /// <summary>Returns the positive class that the labels in a dataset imply; null unless the output has two known classes.</summary>
     public string? InferPositiveClass(DatasetManifest dataset) =>

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Tasks.Classification;
 using OrleansMl.Updates.Values;
@@ -19,9 +20,9 @@ internal static class ComparedTags
         DatasetManifest dataset
     )
     {
-        var outputs = ComparedOutput
-            .ConfiguredOutputsOf(version)
-            .Where(output => output.Type is FeatureType.Tags)
+        var outputs = TrainedVersion
+            .Of(version)
+            .Outputs.Where(output => output.Type is FeatureType.Tags)
             .ToList();
         if (outputs.Count == 0)
             return [];

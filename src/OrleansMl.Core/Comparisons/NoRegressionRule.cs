@@ -24,13 +24,14 @@ internal sealed class NoRegressionRule(
             comparison
         )
         {
-            IsUpdate = VersionKinds.IsUpdate(candidate),
+            IsUpdate = TrainedVersion.Of(candidate).IsUpdate,
             HasPartialServedTest =
-                VersionKinds.IsUpdate(served) && TaskRegistry.Of(served.Signature).HasOwnUpdates,
+                TrainedVersion.Of(served).IsUpdate
+                && TaskRegistry.Of(served.Signature).HasOwnUpdates,
             DiscardsLearning =
                 VersionKinds.LearnedOutsideDataset(served)
                 && !VersionKinds.LearnedOutsideDataset(candidate)
-                && !VersionKinds.IsUpdate(candidate)
+                && !TrainedVersion.Of(candidate).IsUpdate
                 && candidate.Lineage.Parent != served.Id,
         };
 

@@ -2,9 +2,9 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Numerics;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Comparisons;
 
@@ -53,7 +53,7 @@ public sealed record StoredScoreCheck(
     public bool NeedsSameRows =>
         Candidate.Lineage is { Run: not null, QuantizedFrom: null, Privacy: null }
         && (
-            VersionKinds.IsUpdate(Candidate)
+            TrainedVersion.Of(Candidate).IsUpdate
             || HasOtherWeights
             || (
                 TaskRegistry.Of(Candidate.Signature) is { ReadsHistory: true } task
@@ -67,13 +67,13 @@ public sealed record StoredScoreCheck(
 
     // Stored scores are unweighted, and a version that favors other rows loses on them by design.
     private bool HasOtherWeights =>
-        !VersionKinds
-            .SampleWeightsOf(Candidate)
-            .SequenceEqual(VersionKinds.SampleWeightsOf(Served));
+        !TrainedVersion
+            .Of(Candidate)
+            .SampleWeights.SequenceEqual(TrainedVersion.Of(Served).SampleWeights);
 
     /// <summary>Checks whether a version's scores describe only its last events. An online run compares its weights itself.</summary>
     public static bool IsOnline(ModelVersionSnapshot version) =>
-        version is { Lineage.Run: not null } && ModelHistories.IsOnline(version.Lineage);
+        version is { Lineage.Run: not null } && TrainedVersion.Of(version).IsOnline;
 
     /// <summary>Returns the reason to keep the served version; null if there is none.</summary>
     public string? FindObjection()
@@ -187,7 +187,7 @@ public sealed record StoredScoreCheck(
     }
 
     private static bool IsScoredOnOneBatch(ModelVersionSnapshot version) =>
-        VersionKinds.IsUpdate(version)
+        TrainedVersion.Of(version).IsUpdate
         || (version.Lineage.Parent is not null && TaskRegistry.Of(version.Signature).HasOwnUpdates);
 
     private string? FindBaselineFailure(

@@ -2,7 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Learners.Detection;
-using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Core.Learners;
@@ -27,11 +27,12 @@ internal static class LearnerSettings
 
     /// <summary>Whether a version was trained to predict a column with a Poisson or Tweedie loss.</summary>
     public static bool HasLogLink(ModelVersionSnapshot? version, string column) =>
-        version?.Lineage.Config is { } yaml
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
-        && config.Outputs.Any(output =>
-            output.Column == column && output.Loss.VariancePower is not null
-        );
+        version is not null
+        && TrainedVersion
+            .Of(version)
+            .Outputs.Any(output =>
+                output.Column == column && output.Loss.VariancePower is not null
+            );
 
     /// <summary>Returns null for a model.</summary>
     /// <exception cref="InvalidInputException">The time zone or the direction is unknown.</exception>

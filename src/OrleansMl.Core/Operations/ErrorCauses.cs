@@ -15,6 +15,9 @@ public static class ErrorCauses
     /// <summary>A native library is not published for this platform.</summary>
     public const string UnsupportedPlatform = "unsupported_platform";
 
+    /// <summary>A job needs LibTorch, and the worker was built without it.</summary>
+    public const string MissingLibTorch = "missing_libtorch";
+
     /// <summary>A request has no value for an input that needs one.</summary>
     public const string MissingValue = "missing_value";
 

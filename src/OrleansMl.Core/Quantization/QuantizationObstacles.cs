@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training;
 
 namespace OrleansMl.Core.Quantization;
 
@@ -19,9 +18,7 @@ public static class QuantizationObstacles
             return $"{version.Id} is already the INT8 version of {source}.";
 
         return
-            version.Lineage.Config is { } text
-            && TrainingConfigParser.TryParse(text, out var config, out _)
-            && config is { ModelType: ModelType.Trees }
+            TrainedVersion.Of(version).Family is { Traits.HasGradients: false }
             && version.Lineage.Encoders is null or []
             ? $"{version.Id} consists of boosted trees, which have no weights to quantize."
             : null;

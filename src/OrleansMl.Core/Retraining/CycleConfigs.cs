@@ -70,10 +70,8 @@ public static class CycleConfigs
     )
     {
         var model = champion.Version.Id.Name;
-        var isFineTuned =
-            TrainingConfigParser.TryParse(first, out var config, out _)
-            && config.StartFrom is { } start
-            && start.Model.Split('@')[0] != model;
+        var config = StoredConfigs.Find(first);
+        var isFineTuned = config?.StartFrom is { } start && start.Model.Split('@')[0] != model;
         var root = Keep(Read(first), key =>
             !RemovedKeys.Contains(key)
             && (key != "start_from" || isFineTuned)

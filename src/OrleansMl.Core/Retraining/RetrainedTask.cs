@@ -6,10 +6,8 @@ using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Tasks.Classification;
 
 namespace OrleansMl.Core.Retraining;
@@ -71,13 +69,7 @@ public sealed class RetrainedTask
     /// update does not show that a network is linear, but its lineage names open rows only if it could learn them.
     /// </summary>
     public bool LearnsOpenRows =>
-        Version.Lineage.OpenRows is not null
-        || Config.ModelType is ModelType.Trees
-        || Config.Members.Any(member => member.ModelType is ModelType.Trees)
-        || (
-            Config is { ModelType: ModelType.Network, StartFrom: null, HasKernel: false }
-            && AutomaticSettings.HasLinearScores(Config)
-        );
+        Version.Lineage.OpenRows is not null || Config.Family.MayLearnOpenRows(Config);
 
     public IReadOnlyList<string> Classes =>
         Version.Signature.ClassLabels is [_, ..] named ? named
@@ -113,10 +105,8 @@ public sealed class RetrainedTask
             : row.Truth?.AsNumber()?.ToString("R", CultureInfo.InvariantCulture);
 
     private static RetrainedTask? Read(ModelVersionSnapshot version) =>
-        version.Lineage
-            is { Config: { } yaml }
-                and ({ Dataset: not null } or { IsRule: true } or { Bundle: not null })
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+        version.Lineage is { Dataset: not null } or { IsRule: true } or { Bundle: not null }
+        && TrainedVersion.Of(version).Config is { } config
             ? new(version, config, new LiveTask(version))
             : null;
 

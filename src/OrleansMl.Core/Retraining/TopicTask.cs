@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Retraining;
@@ -34,8 +35,8 @@ public sealed record TopicTask(
         );
 
     private static TrainingConfig? ReadConfig(ModelVersionSnapshot version) =>
-        version.Lineage is { Config: { } yaml, Dataset: not null, Bundle: null }
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+        version.Lineage is { Dataset: not null, Bundle: null }
+        && TrainedVersion.Of(version).Config is { } config
         && config.Task is { HasOwnUpdates: true, HasOwnView: true }
             ? config
             : null;

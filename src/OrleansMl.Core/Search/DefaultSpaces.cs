@@ -1,7 +1,5 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Core.Search;
@@ -85,9 +83,7 @@ internal static class DefaultSpaces
     }
 
     private static bool SupportsLogLink(NamedSpace space) =>
-        SearchSubject.ConfigOf(space.Space)
-            is { ModelType: ModelType.Trees }
-                or { Trainer.Optimizer.Kind: OptimizerKind.Newton, HasKernel: false };
+        SearchSubject.ConfigOf(space.Space).Family.Traits.SupportsLogLinks;
 
     private static List<NamedSpace> WithoutExcluded(
         List<NamedSpace> spaces,

@@ -1,5 +1,4 @@
 using OrleansMl.Contracts.Search;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Validation;
 
@@ -53,7 +52,7 @@ internal static class FinalTrainingCost
         if (rowsFactor <= 1 || trial.BestIteration <= 0)
             return rowsFactor;
         if (
-            TrainingConfigParser.Parse(space.Space.Write(trial.Values))
+            space.Space.GetConfig(trial.Values)
             is not { ModelType: ModelType.Trees, Trees: var trees }
         )
             return rowsFactor;

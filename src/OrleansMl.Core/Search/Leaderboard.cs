@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Forms;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Search;
@@ -87,8 +87,7 @@ public sealed class Leaderboard
         {
             if (
                 State.Version is not { } version
-                || !TrainingConfigParser.TryParse(State.Configuration, out var config, out _)
-                || config.CrossValidation is not { } folds
+                || StoredConfigs.Find(State.Configuration)?.CrossValidation is not { } folds
             )
                 return null;
 
@@ -155,8 +154,8 @@ public sealed class Leaderboard
             !double.TryParse(pair.Value, CultureInfo.InvariantCulture, out _)
         );
         return _families.GetOrAdd(string.Join('\n', choices), key =>
-            TrainingConfigParser.TryParse(space.Write(trial.Values), out var config, out _)
-                ? ModelFamily.Of(config)
+            space.FindConfig(trial.Values) is { } config
+                ? FamilyNames.Of(config)
                 : "invalid configuration"
         );
     }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using OrleansMl.Core.Training.Forms;
+using OrleansMl.Core.Training.Families;
 using Values = System.Collections.Generic.IReadOnlyDictionary<string, string>;
 
 namespace OrleansMl.Core.Search;
@@ -43,17 +43,17 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     /// <summary>Returns a family's name in <see cref="Keys"/>.</summary>
     public static string KeyOf(string family) => family.Replace(' ', '_');
 
-    /// <summary>Returns the name of a default space in the words of <see cref="ModelFamily"/>.</summary>
+    /// <summary>Returns the name of a default space in the words of <see cref="FamilyNames"/>.</summary>
     public static string Describe(string space)
     {
         if (space.StartsWith(Trees, StringComparison.Ordinal))
-            return ModelFamily.BoostedTrees + space[Trees.Length..];
+            return FamilyNames.BoostedTrees + space[Trees.Length..];
         if (space.StartsWith(Kernel, StringComparison.Ordinal))
-            return ModelFamily.Kernel + space[Kernel.Length..];
+            return FamilyNames.Kernel + space[Kernel.Length..];
         if (space.StartsWith(Network, StringComparison.Ordinal))
-            return ModelFamily.Network + space[Network.Length..];
+            return FamilyNames.Network + space[Network.Length..];
         return space.StartsWith(Linear, StringComparison.Ordinal)
-            ? ModelFamily.Linear + space[Linear.Length..]
+            ? FamilyNames.Linear + space[Linear.Length..]
             : space;
     }
 
@@ -82,7 +82,7 @@ internal sealed class ModelFamilies(string head, TableCost cost)
         ];
 
         // Trees are the safest single trial, so a cheaper linear model still comes after them.
-        var networks = new NetworkFamily(head, cost);
+        var networks = new NetworkSpaces(head, cost);
         var withTorch = networks.Create(secondsPerFold);
         // On text, a linear model is hard to beat but depends on its penalty, so other families wait for that to be tuned.
         if (cost.SolvesVocabularies)
@@ -106,8 +106,8 @@ internal sealed class ModelFamilies(string head, TableCost cost)
             );
         else
             withTorch = withTorch.Append(networks.CreateLinear());
-        if (cost.Features <= KernelFamily.MaxFeatures)
-            withTorch = withTorch.Append(new KernelFamily(head, cost).Create(secondsPerFold));
+        if (cost.Features <= KernelSpaces.MaxFeatures)
+            withTorch = withTorch.Append(new KernelSpaces(head, cost).Create(secondsPerFold));
         families.AddRange(
             withTorch.Select(family =>
                 (family.Space, family.Seconds + (TableCost.TorchLoadSeconds / folds))

@@ -42,7 +42,7 @@ internal static class SearchCoverage
                 Notes =
                 [
                     .. state.Notes,
-                    $"Kernel models were left out of the search, because the inputs have more than {KernelFamily.MaxFeatures} features after encoding.",
+                    $"Kernel models were left out of the search, because the inputs have more than {KernelSpaces.MaxFeatures} features after encoding.",
                 ],
             };
 

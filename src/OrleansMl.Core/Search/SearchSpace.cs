@@ -1,5 +1,7 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Search;
 
@@ -53,6 +55,15 @@ public sealed class SearchSpace
         var reading = new DocumentParseContext(Limits);
         return Read((MappingNode)DocumentReader.Read(yaml, Limits, reading)!, "", reading)!;
     }
+
+    /// <summary>Returns the configuration that some values give; null if it is invalid.</summary>
+    internal TrainingConfig? FindConfig(IReadOnlyDictionary<string, string> values) =>
+        Parse(values, out _);
+
+    /// <exception cref="InvalidInputException">The configuration that the values give is invalid.</exception>
+    internal TrainingConfig GetConfig(IReadOnlyDictionary<string, string> values) =>
+        Parse(values, out var errors)
+        ?? throw DocumentError.ToExceptionListingAll("training configuration", errors);
 
     /// <summary>Returns a copy with some keys overridden.</summary>
     internal SearchSpace With(IReadOnlyDictionary<string, string> values)
@@ -141,4 +152,9 @@ public sealed class SearchSpace
 
     private static DocumentNode Value(string yaml) =>
         DocumentReader.Read(yaml, Limits, new DocumentParseContext(Limits))!;
+
+    private TrainingConfig? Parse(
+        IReadOnlyDictionary<string, string> values,
+        out IReadOnlyList<DocumentError> errors
+    ) => TrainingConfigParser.TryParse(Write(values), out var config, out errors) ? config : null;
 }

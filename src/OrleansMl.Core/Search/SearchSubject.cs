@@ -237,7 +237,7 @@ public static class SearchSubject
         TrainingPlanner.Plan(ConfigOf(document, dataset), dataset);
 
     internal static TrainingConfig ConfigOf(SearchSpace space) =>
-        TrainingConfigParser.Parse(space.Write(new Dictionary<string, string>()));
+        space.GetConfig(new Dictionary<string, string>());
 
     /// <summary>Returns the space's default configuration, followed by one for each valid choice of each key.</summary>
     internal static IEnumerable<TrainingConfig> ConfigsOf(SearchSpace space)
@@ -248,10 +248,8 @@ public static class SearchSubject
         {
             foreach (var choice in dimension.Choices)
             {
-                var yaml = space.Write(
-                    new Dictionary<string, string> { [dimension.Path] = choice }
-                );
-                if (TrainingConfigParser.TryParse(yaml, out var config, out _))
+                var values = new Dictionary<string, string> { [dimension.Path] = choice };
+                if (space.FindConfig(values) is { } config)
                     yield return config;
             }
         }

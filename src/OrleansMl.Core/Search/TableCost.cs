@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Families;
 
 namespace OrleansMl.Core.Search;
 
@@ -77,7 +77,7 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
     public bool SolvesVocabularies =>
         Vocabularies > 0
         && Rows * (Columns + (Vocabularies * TextDefaults.VocabularyWidth)) * Classes
-            <= AutomaticSettings.MaxVocabularyWork;
+            <= SolverDefaults.MaxVocabularyWork;
 
     /// <summary>The rows of the final model as a multiple of <see cref="Rows"/>; more than 1 if the trials run on a sample.</summary>
     public double RowsFactor { get; private init; } = 1;

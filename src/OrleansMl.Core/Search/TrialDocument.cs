@@ -53,9 +53,7 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
 
     /// <summary>Returns the configuration's encoders, which the search has replaced with exact versions.</summary>
     public IEnumerable<string> ListEncoders() =>
-        TrainingConfigParser.TryParse(Config, out var config, out _)
-            ? config.EncoderReferences
-            : [];
+        StoredConfigs.Find(Config)?.EncoderReferences ?? [];
 
     /// <inheritdoc/>
     public IEnumerable<ResourceUse> GetUses()

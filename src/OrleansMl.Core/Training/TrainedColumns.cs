@@ -1,5 +1,4 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Core.Training;
 
@@ -13,8 +12,7 @@ public static class TrainedColumns
         var signature = version.Signature;
         if (
             signature.Inputs.Any(input => input.Kind is not null)
-            || version.Lineage.Config is not { } yaml
-            || !TrainingConfigParser.TryParse(yaml, out var config, out _)
+            || TrainedVersion.Of(version).Config is not { } config
         )
             return signature;
         var columns = config

@@ -118,8 +118,7 @@ public static class TrainedRows
         || plan.SecondFit is SecondFit.Validation
         || TaskRegistry.Of(PlanSignature.Of(plan.Model)).FitsValidationRows
         || (
-            plan is { Trainer.Optimizer.Kind: OptimizerKind.Newton, Model.Trees: null, Members: [] }
-            && !plan.Model.IsKernel()
+            plan.Family.Traits.FitsValidationRows
             && plan.Model.Heads.All(head => head is { VariancePower: null, SampleWeight: null })
         );
 }

@@ -59,10 +59,10 @@ public sealed record TrainingJob : DatasetJob, IProduces<TrainingOutcome>
     /// <summary>See <see cref="Contracts.Training.TrainingRunSpec.KeepsNumericIds"/>.</summary>
     public bool KeepsNumericIds { get; init; }
 
-    /// <summary>Parses <see cref="Config"/>, and adds what was decided at submission.</summary>
+    /// <summary>Returns <see cref="Config"/> with what was decided at submission.</summary>
     /// <param name="open">Opens the files of <see cref="DatasetJob.Encoders"/>.</param>
-    public TrainingConfig ParseConfig(Func<string, Stream>? open = null) =>
-        TrainingConfigParser.Parse(Config) with
+    public TrainingConfig GetConfig(Func<string, Stream>? open = null) =>
+        StoredConfigs.Get(Config) with
         {
             DefaultsRevision = DefaultsRevision,
             KeepsNumericIds = KeepsNumericIds,

@@ -23,6 +23,7 @@ internal static class TrainingAccelerator
                 $"The device '{name}' is unknown; expected cpu:0, cuda:0, cuda:1, …"
             );
 
+        LibTorch.Require($"the device '{name}' is to run a network");
         Tf32Scope.TurnOff();
 
         // The CPU is one device to LibTorch, however many slots a silo divides it into.

@@ -60,7 +60,12 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
             );
         }
         EndRun();
-        return groups.ConvertAll(group => group with { AllowsSparse = ReadsSparseRows(plan) });
+        return groups.ConvertAll(group =>
+            group with
+            {
+                AllowsSparse = plan.Family.Traits.ReadsSparseRows,
+            }
+        );
 
         void EndRun()
         {
@@ -69,9 +74,6 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
             run.Clear();
         }
     }
-
-    /// <summary>Returns whether a model's texts may be stored without their zeros.</summary>
-    public static bool ReadsSparseRows(ModelPlan plan) => plan.Trees is null && !plan.IsKernel();
 
     /// <summary>Returns whether a transform's features are mostly zero, and their expected number is known.</summary>
     public static bool IsSparse(InputTransform transform) =>

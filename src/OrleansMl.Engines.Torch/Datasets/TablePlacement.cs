@@ -41,8 +41,7 @@ internal sealed class TablePlacement(
     /// <summary>Sentences for the user.</summary>
     public IEnumerable<string> Notes => _notes.Distinct();
 
-    private IEnumerable<ModelPlan> Models =>
-        plan.Members.Count > 0 ? plan.Members.Select(member => member.Plan.Model) : [plan.Model];
+    private IEnumerable<ModelPlan> Models => plan.GetModels().Select(member => member.Plan.Model);
 
     /// <summary>Accounts for the sample of a cross-validation, which is always in memory.</summary>
     /// <exception cref="InvalidInputException">The sample does not fit.</exception>
@@ -156,7 +155,7 @@ internal sealed class TablePlacement(
 
     /// <summary>Returns the memory for a solver's two variables per class, or for the copy of a row that target encoding needs.</summary>
     private long FittingBytesPerRow() =>
-        plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
+        plan.GetModels()[0].Plan.Family.Traits.IsSolved
             ? 2L * sizeof(double) * plan.Model.Heads.Sum(head => head.Classes.Count)
         : plan.Model.Inputs.Any(input =>
             input.Transform is CategoryTransform { MeansPerValue: > 0 }
@@ -178,7 +177,7 @@ internal sealed class TablePlacement(
                 CategoryTransform category => sizeof(int)
                     + (sizeof(float) * category.MeansPerValue),
                 TextTransform text
-                    when InputGroup.IsSparse(text) && InputGroup.ReadsSparseRows(model) =>
+                    when InputGroup.IsSparse(text) && model.Family.Traits.ReadsSparseRows =>
                     SparseRowStore.BytesOf(text.MeanTerms),
                 var dense => (long)sizeof(float) * InputGroup.DenseWidthOf(dense),
             }

@@ -38,7 +38,7 @@ internal static class InputChecks
                 }
             );
 
-        if (plan.Model.Trees is not null || plan.Trainer.Optimizer.Kind is OptimizerKind.Newton)
+        if (!plan.Family.Traits.TakesGradientSteps)
             return findings;
 
         var large = inputs

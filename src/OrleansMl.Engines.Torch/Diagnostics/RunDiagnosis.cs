@@ -47,7 +47,7 @@ internal sealed class RunDiagnosis
     /// <param name="model">The plan of the model, or of a member of the ensemble.</param>
     /// <param name="trainer">Fits the model to a few rows.</param>
     /// <exception cref="InvalidInputException">The sanity check failed.</exception>
-    public void Inspect(TrainingPlan model, TrainingTables tables, NetworkTrainer trainer)
+    public void Inspect(TrainingPlan model, TrainingTables tables, ModelFitter trainer)
     {
         _training ??= (model, tables.Train);
         _inputFindings.AddRange([

@@ -16,7 +16,7 @@ namespace OrleansMl.Engines.Torch.Diagnostics;
 /// </summary>
 /// <param name="plan">The plan of a single model.</param>
 /// <param name="trainer">Fits models.</param>
-internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTrainer trainer)
+internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, ModelFitter trainer)
 {
     private const int MaxRows = 12;
     private const int MaxCandidates = 1_000;
@@ -29,9 +29,6 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
 
     /// <summary>The fraction of a constant prediction's squared error that may remain.</summary>
     private const double MaxError = 0.5;
-
-    private bool TakesSteps =>
-        plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton;
 
     /// <summary>Returns the result in words, and whether training should continue.</summary>
     /// <exception cref="InvalidInputException">The loss diverged.</exception>
@@ -61,9 +58,7 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
                 $"The sanity check passed: the model fits {measurement}. A model with this configuration can learn. If the full training run still does not learn, read that run's findings, then check the data."
             );
 
-        var causes = plan.Model.Trees is null
-            ? "Check the learning rate, weight decay or penalty, dropout, gradient clipping and input scaling. Also look for layers that are very narrow or very deep."
-            : "Check trees.num_iterations, trees.learning_rate, trees.min_data_in_leaf, trees.min_gain_to_split and the L1 and L2 penalties.";
+        var causes = plan.Family.Advice.FailedSanityCheck;
         return (
             false,
             $"The sanity check failed: the model cannot fit {measurement}. This points to the configuration, not the data. {causes}"
@@ -72,7 +67,7 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
 
     private (double Error, string Effort) Fit(List<int> rows)
     {
-        if (!TakesSteps)
+        if (!plan.Family.Traits.TakesGradientSteps)
         {
             var copies = Math.Clamp(train.Rows, rows.Count, MaxCopies);
             return (

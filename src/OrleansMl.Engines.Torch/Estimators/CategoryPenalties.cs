@@ -28,7 +28,7 @@ internal static class CategoryPenalties
         ModelPlan model,
         OptimizerConfig optimizer,
         SplitTable table,
-        Action pulse
+        Action heartbeat
     )
     {
         if (optimizer.CategoryPenalties is null || table.Rows < 2 * Folds)
@@ -46,13 +46,13 @@ internal static class CategoryPenalties
         while (tried.Count < MaxFits)
         {
             var current = optimizer with { CategoryPenalties = penalties };
-            var fits = folds.ConvertAll(fold => new Fit(model, fold, fold.Fit(current, pulse)));
+            var fits = folds.ConvertAll(fold => new Fit(model, fold, fold.Fit(current, heartbeat)));
             var loss = fits.Average(fit => fit.Loss);
             tried.Add((current, loss));
 
             var next = inputs.ToDictionary(
                 input => input.Name,
-                input => Descend(input, penalties[input.Name], loss, fits, pulse)
+                input => Descend(input, penalties[input.Name], loss, fits, heartbeat)
             );
             if (next.All(input => input.Value == penalties[input.Key]))
                 break;
@@ -67,7 +67,7 @@ internal static class CategoryPenalties
         double fitted,
         double loss,
         List<Fit> fits,
-        Action pulse
+        Action heartbeat
     )
     {
         var curves = fits.ConvertAll(fit => fit.LossByPenalty(input, fitted));
@@ -80,7 +80,7 @@ internal static class CategoryPenalties
                 penalty *= factor
             )
             {
-                pulse();
+                heartbeat();
                 var predicted = curves.Average(curve => curve(penalty));
                 if (!(predicted < loss * (1 - MinGain)))
                     break;

@@ -8,7 +8,6 @@ using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators.Trees;
-using OrleansMl.Engines.Torch.Export.Trees;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
@@ -24,7 +23,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private readonly MemberTables _tables;
     private readonly ITrainingObserver _observer;
     private readonly TimeProvider _time;
-    private readonly NetworkTrainer _learner;
+    private readonly ModelFitter _learner;
     private readonly TableCache _cache;
     private readonly TrainingClock _clock;
     private readonly string _fingerprint;
@@ -68,7 +67,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         _members = tables.Members;
         _lengths = new FoldLengths(_members.Count);
         _tables = tables;
-        _learner = new NetworkTrainer(
+        _learner = new ModelFitter(
             job,
             new QuietObserver(observer, () => Progress),
             time,
@@ -131,7 +130,7 @@ internal sealed class FittedTraining : ITrainingAttempt
 
     /// <summary>Whether the table and the model are small enough for each core to fit a model of its own.</summary>
     public bool FitsInParallel =>
-        !Model.IsMemoryIntensive() && NetworkTrainer.IsSmall(_tables.GetTrainingRows(0));
+        !Model.IsMemoryIntensive() && ModelFitter.IsSmall(_tables.GetTrainingRows(0));
 
     /// <summary>The metrics of each fold scored so far.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores => _foldScores;
@@ -144,7 +143,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         _members is [{ Plan: var plan }]
         && _lengths.Lengths.Count > 0
         && plan.StopsEarly()
-        && (plan.Model.Trees is null || plan.Model.Heads.Count == 1)
+        && (!plan.Family.Traits.FitsOutputsInTurn || plan.Model.Heads.Count == 1)
             ? _lengths.Lengths.Average()
             : 0;
 

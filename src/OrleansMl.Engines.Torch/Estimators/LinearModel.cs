@@ -1,6 +1,7 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators.Trees;
 using OrleansMl.Engines.Torch.Export;
@@ -19,6 +20,9 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
 
     /// <summary>Rough solutions are enough to compare penalties.</summary>
     private const double RoughGain = 0.1;
+
+    /// <summary>The most scores that an evaluation holds in memory at a time.</summary>
+    private const int MaxChunkScores = 1 << 20;
 
     /// <summary>The penalties that it was fitted with.</summary>
     public required OptimizerConfig Optimizer { get; init; }
@@ -48,15 +52,15 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
     /// <summary>Fits a model whose optimizer is Newton's method.</summary>
     /// <param name="plan">The model and its penalty.</param>
     /// <param name="table">The training rows.</param>
-    /// <param name="pulse">Called before each pass over the rows; may throw to stop.</param>
-    public static LinearModel Fit(TrainingPlan plan, SplitTable table, Action pulse) =>
+    /// <param name="heartbeat">Called before each pass over the rows; may throw to stop.</param>
+    public static LinearModel Fit(TrainingPlan plan, SplitTable table, Action heartbeat) =>
         Fit(
             plan.Model,
             table,
-            PenaltyTuning.Choose(plan, table, pulse),
+            PenaltyTuning.Choose(plan, table, heartbeat),
             Zeros(plan.Model),
             isRough: false,
-            pulse
+            heartbeat
         );
 
     /// <summary>Returns the weights and then the biases of each output, all zero.</summary>
@@ -70,7 +74,7 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
         OptimizerConfig optimizer,
         List<double[]> arrays,
         bool isRough,
-        Action pulse
+        Action heartbeat
     )
     {
         var rows = new DesignRows(table, model, optimizer.CategoryPenalties);
@@ -78,7 +82,7 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
         var haveAllConverged = true;
         foreach (var (i, head) in model.Heads.Index())
         {
-            var solver = new SolvedHead(head, table.Targets[i], rows, optimizer.Penalty, pulse)
+            var solver = new SolvedHead(head, table.Targets[i], rows, optimizer.Penalty, heartbeat)
             {
                 IsRough = isRough,
             };
@@ -131,6 +135,37 @@ internal sealed class LinearModel(ModelPlan plan, IReadOnlyList<float[]> arrays)
                         FittedTrees.Answer(plan.Heads[i], scores).WithExposures(table, i, first)
                 ),
         ];
+
+    /// <summary>Adds the predictions for some rows to accumulators, with the loss that the solver minimizes, less its penalty.</summary>
+    /// <param name="table">Rows without sample weights or exposures.</param>
+    /// <param name="stop">Checked between chunks of rows.</param>
+    public void Evaluate(
+        SplitTable table,
+        int first,
+        int rows,
+        IReadOnlyList<ModelMetrics> into,
+        CancellationToken stop
+    )
+    {
+        var scoresPerRow = plan.Heads.Sum(head => Math.Max(1, head.Classes.Count));
+        var chunkRows = Math.Max(DesignRows.ChunkRows, MaxChunkScores / scoresPerRow);
+        for (var start = first; start < first + rows; start += chunkRows)
+        {
+            stop.ThrowIfCancellationRequested();
+            foreach (
+                var (i, scores) in Score(table, start, Math.Min(chunkRows, first + rows - start))
+                    .Index()
+            )
+            {
+                var head = plan.Heads[i];
+                PredictionScorer.AddOutput(i, FittedTrees.Answer(head, scores), table, start, into);
+
+                var (loss, weight) = RowLosses.Mean(head, table.Targets[i], start, scores);
+                foreach (var metrics in into)
+                    metrics.AddLoss(head.Weight * loss, weight, i);
+            }
+        }
+    }
 
     /// <summary>Returns each output's scores for all rows. As with trees, two classes have one score: the difference between the two.</summary>
     public List<double[]> Score(SplitTable table) => Score(table, 0, table.Rows);

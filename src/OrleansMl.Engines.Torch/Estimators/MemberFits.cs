@@ -1,5 +1,4 @@
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Engines.Torch.Datasets;
@@ -18,8 +17,8 @@ internal sealed class MemberFits : IDisposable
 
     private readonly IReadOnlyList<MemberPlan> _members;
     private readonly IReadOnlyList<SplitTable> _rows;
-    private readonly NetworkTrainer _trainer;
-    private readonly NetworkTrainer _queuedTrainer;
+    private readonly ModelFitter _trainer;
+    private readonly ModelFitter _queuedTrainer;
     private readonly FitQueue _queue;
     private readonly bool[] _isThreadSafe;
     private readonly int[] _order;
@@ -34,7 +33,7 @@ internal sealed class MemberFits : IDisposable
         TrainingJob job,
         IReadOnlyList<MemberPlan> members,
         Func<int, SplitTable> rowsOf,
-        NetworkTrainer trainer,
+        ModelFitter trainer,
         ITrainingObserver observer
     )
     {
@@ -49,7 +48,7 @@ internal sealed class MemberFits : IDisposable
         );
         // An imported graph may fill the memory on its own, and decoded images have a single reader.
         var threads =
-            _rows.All(NetworkTrainer.IsSmall)
+            _rows.All(ModelFitter.IsSmall)
             && members.All(member => !member.Plan.Model.IsMemoryIntensive())
                 ? (int)Math.Clamp(cores, 1, MaxThreads)
                 : 1;
@@ -59,10 +58,7 @@ internal sealed class MemberFits : IDisposable
         // The diagnostics describe the last network, whose final fit therefore stays on the training thread.
         _recorded = members
             .ToList()
-            .FindLastIndex(member =>
-                member.Plan
-                    is { Model.Trees: null, Trainer.Optimizer.Kind: not OptimizerKind.Newton }
-            );
+            .FindLastIndex(member => member.Plan.Family.Traits.TakesGradientSteps);
         var isTorchSerial =
             job.Device.StartsWith("cpu", StringComparison.Ordinal)
             && job.Threads == 1
@@ -120,17 +116,12 @@ internal sealed class MemberFits : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _queue.Dispose();
 
-    /// <summary>Returns the memory that one fit may need. A kernel model holds up to five square matrices of doubles.</summary>
+    /// <summary>Returns the memory that one fit may need.</summary>
     private static long BytesOf(MemberPlan member) =>
-        member.Plan.Model.Combiner is [KernelLayer { Centers: var centers }]
-            ? BytesPerThread + (5L * sizeof(double) * centers * centers)
-            : BytesPerThread;
+        BytesPerThread + EstimatorRegistry.Of(member.Plan).GetFixedBytes(member.Plan.Model);
 
     /// <summary>Adds a fit for each member. The training thread fits its own member at once, while other threads work on the queue.</summary>
-    private IEnumerable<(int Member, T Result)> Add<T>(
-        Func<int, NetworkTrainer, T> fit,
-        int ownMember
-    )
+    private IEnumerable<(int Member, T Result)> Add<T>(Func<int, ModelFitter, T> fit, int ownMember)
         where T : class
     {
         var results = new Func<T>[_members.Count];

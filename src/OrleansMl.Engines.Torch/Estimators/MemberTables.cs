@@ -17,8 +17,7 @@ internal sealed class MemberTables(
     private IReadOnlyList<TrainingTables>? _all;
     private IReadOnlyList<TrainingTables>? _samples;
 
-    public IReadOnlyList<MemberPlan> Members { get; } =
-        plan.Members.Count > 0 ? plan.Members : [new MemberPlan(1, plan)];
+    public IReadOnlyList<MemberPlan> Members { get; } = plan.GetModels();
 
     public bool IsSampled => plan.CrossValidation?.MaxRows is not null;
 

@@ -29,15 +29,15 @@ internal static class PenaltyTuning
     private const int MinLargeWeights = 1 << 19;
 
     /// <summary>Returns the plan's optimizer, with the best values for the penalties that it leaves open. The seed has no effect.</summary>
-    public static OptimizerConfig Choose(TrainingPlan plan, SplitTable table, Action pulse)
+    public static OptimizerConfig Choose(TrainingPlan plan, SplitTable table, Action heartbeat)
     {
         var optimizer = plan.Trainer.Optimizer;
         if (optimizer.TunesPenalty && table.Rows >= 2 * Folds)
             optimizer = optimizer with
             {
-                Penalty = ChooseShared(plan.Model, optimizer, table, pulse),
+                Penalty = ChooseShared(plan.Model, optimizer, table, heartbeat),
             };
-        return CategoryPenalties.Choose(plan.Model, optimizer, table, pulse);
+        return CategoryPenalties.Choose(plan.Model, optimizer, table, heartbeat);
     }
 
     /// <summary>Returns the notes that report the chosen penalties.</summary>
@@ -58,7 +58,7 @@ internal static class PenaltyTuning
         ModelPlan model,
         OptimizerConfig optimizer,
         SplitTable table,
-        Action pulse
+        Action heartbeat
     )
     {
         var weights = ParameterNames.Of(model).Sum(spec => spec.Elements);
@@ -74,7 +74,7 @@ internal static class PenaltyTuning
         for (; penalty >= MinPenalty; penalty /= Factor)
         {
             var tried = optimizer with { Penalty = penalty };
-            losses.Add(folds.Average(fold => fold.Score(fold.Fit(tried, pulse))));
+            losses.Add(folds.Average(fold => fold.Score(fold.Fit(tried, heartbeat))));
             if (losses is [.., var previous, var last] && last >= previous)
                 break;
         }

@@ -47,45 +47,47 @@ internal static class PredictionScorer
         var rows = 0;
         for (var i = 0; i < heads.Count; i++)
         {
-            var head = heads[i];
-            var prediction = predictions[i];
-            loss += head.Weight * Loss(head, prediction, table.Targets[i], first);
-            switch (table.Targets[i])
-            {
-                case TargetColumn.Category category:
-                    int[] classes =
-                    [
-                        .. Truths(prediction.Classes.Length, row => category.Classes[row][0]),
-                    ];
-                    rows = classes.Length;
-                    foreach (var metrics in into)
-                        metrics.Category(i).Add(prediction.Values, prediction.Classes, classes);
-                    break;
-                case TargetColumn.Binary binary:
-                    bool[] flags =
-                    [
-                        .. Truths(prediction.Values.Length, row => binary.Flags[row][0] > 0.5f),
-                    ];
-                    rows = flags.Length;
-                    foreach (var metrics in into)
-                        metrics.Binary(i).Add(prediction.Values, flags);
-                    break;
-                case TargetColumn.Number number:
-                    float[] values =
-                    [
-                        .. Truths(prediction.Values.Length, row => number.Values[row][0]),
-                    ];
-                    rows = values.Length;
-                    foreach (var metrics in into)
-                        metrics.Number(i).Add(prediction.Values, values);
-                    break;
-            }
+            loss += heads[i].Weight * Loss(heads[i], predictions[i], table.Targets[i], first);
+            rows = AddOutput(i, predictions[i], table, first, into);
         }
         foreach (var metrics in into)
             metrics.AddLoss(loss, rows);
+    }
 
-        IEnumerable<T> Truths<T>(int count, Func<int, T> groundTruth) =>
-            Enumerable.Range(first, count).Select(groundTruth);
+    /// <summary>Adds one output's predictions to all metrics but the loss, and returns the number of rows.</summary>
+    public static int AddOutput(
+        int output,
+        HeadPrediction prediction,
+        SplitTable table,
+        int first,
+        IReadOnlyList<ModelMetrics> into
+    )
+    {
+        var target = table.Targets[output];
+        var rows =
+            target is TargetColumn.Category ? prediction.Classes.Length : prediction.Values.Length;
+        switch (target)
+        {
+            case TargetColumn.Category category:
+                var classes = Truths(row => category.Classes[row][0]);
+                foreach (var metrics in into)
+                    metrics.Category(output).Add(prediction.Values, prediction.Classes, classes);
+                break;
+            case TargetColumn.Binary binary:
+                var flags = Truths(row => binary.Flags[row][0] > 0.5f);
+                foreach (var metrics in into)
+                    metrics.Binary(output).Add(prediction.Values, flags);
+                break;
+            case TargetColumn.Number number:
+                var values = Truths(row => number.Values[row][0]);
+                foreach (var metrics in into)
+                    metrics.Number(output).Add(prediction.Values, values);
+                break;
+        }
+        return rows;
+
+        T[] Truths<T>(Func<int, T> groundTruth) =>
+            [.. Enumerable.Range(first, rows).Select(groundTruth)];
     }
 
     /// <summary>Returns a head's mean loss on the rows starting at <paramref name="first"/>.</summary>

@@ -33,8 +33,8 @@ internal sealed class TuningFold(ModelPlan model, SplitTable training, SplitTabl
             table.Take([.. Enumerable.Range(0, table.Rows).Where(row => includes(foldOf[row]))]);
     }
 
-    public LinearModel Fit(OptimizerConfig optimizer, Action pulse) =>
-        LinearModel.Fit(model, training, optimizer, _arrays, isRough: true, pulse);
+    public LinearModel Fit(OptimizerConfig optimizer, Action heartbeat) =>
+        LinearModel.Fit(model, training, optimizer, _arrays, isRough: true, heartbeat);
 
     /// <summary>Returns a model's loss on the held-out rows.</summary>
     public double Score(LinearModel fitted) =>

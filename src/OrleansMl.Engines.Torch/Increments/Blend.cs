@@ -4,10 +4,13 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Increments;
 
-/// <summary>
-/// How much of the correction an output serves, and how confident it is. Before a batch is learned, it votes for the factors that would
-/// have predicted it best. A lasting drift thus gets the whole correction, and a passing one little.
-/// </summary>
+/// <summary>How much of the correction an output serves, and by what factor its logits are scaled.</summary>
+/// <remarks>
+/// Both factors are tuned by prequential evaluation (test, then train). A batch is unseen when it arrives, so the previous version's loss on it
+/// is an honest score for each factor on a grid (<see cref="Ballot"/>). The batch votes for the best one, and the served factor is an
+/// exponentially weighted mean of those votes and a prior (<see cref="Votes"/>). A lasting drift thus gets the whole correction, and a passing
+/// one little. The factor of the logits is temperature scaling, which keeps a classifier calibrated.
+/// </remarks>
 /// <param name="Correction">The votes on the correction's factor.</param>
 /// <param name="Confidence">The votes on the factor of a classifier's logits.</param>
 /// <param name="LearnedRows">The rows that all updates so far have learned.</param>

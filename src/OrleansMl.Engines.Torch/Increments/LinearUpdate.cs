@@ -1,7 +1,7 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Increments;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators;
@@ -12,17 +12,22 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Increments;
 
-/// <summary>
-/// Updates a linear model. The stable weights learn the new rows while a sample of old rows holds their predictions in place, which comes
-/// close to retraining. A correction with a linear trend then learns the recent rows. The next update replaces it.
-/// </summary>
-/// <param name="pulse">Called before each pass over the rows; may throw to stop.</param>
+/// <summary>Updates a linear model on new rows, without reading all old ones.</summary>
+/// <remarks>
+/// The served weights are a stable model plus a multiple of a correction. The stable weights take one penalized step on the new rows, with the
+/// earlier scores as offsets. A weighted sample of old rows, the anchors, stands in for the loss of all old rows: their targets are the earlier
+/// model's own predictions, so they contribute its curvature and none of their label noise (<see cref="Solvers.OffsetLoss"/>). The result is
+/// close to a full retraining. The correction is a second linear model on the stable scores. It weights rows by an exponential decay of their
+/// age, and has a term for the age, so that it follows a trend to the present. Each update replaces the correction, so its noise does not
+/// accumulate, and <see cref="Blend"/> chooses its multiple. Both parts are stored for the next update (<see cref="CarriedArrays"/>).
+/// </remarks>
+/// <param name="heartbeat">Called before each pass over the rows; may throw to stop.</param>
 internal sealed class LinearUpdate(
     TrainingPlan plan,
     SplitTable table,
     RefitRows rows,
     CarriedArrays carried,
-    Action pulse
+    Action heartbeat
 ) : IRefittedMember
 {
     /// <summary>The periods of old rows that the correction learns from.</summary>
@@ -83,7 +88,7 @@ internal sealed class LinearUpdate(
         _optimizer ??= PenaltyTuning.Choose(
             plan,
             table.Take(rows.Learned(isServed, RowRoles.Sample)),
-            pulse
+            heartbeat
         );
         var earlier = ToModel(ReadModel(carried.GetStable));
         var learned = rows.Learned(isServed);
@@ -226,7 +231,7 @@ internal sealed class LinearUpdate(
             optimizer,
             LinearModel.Zeros(model),
             isRough: false,
-            pulse
+            heartbeat
         );
 
     /// <summary>Lets the new rows vote on the correction's factor, by the start version's predictions for them.</summary>

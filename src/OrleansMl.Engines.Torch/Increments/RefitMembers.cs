@@ -20,32 +20,31 @@ internal sealed class RefitMembers
     private readonly TrainingPlan _plan;
     private readonly List<SplitTable> _tables;
 
-    /// <param name="pulse">Called between batches and passes; may throw to stop.</param>
+    /// <param name="heartbeat">Called between batches and passes; may throw to stop.</param>
     public RefitMembers(
         TrainingJob job,
         TrainingPlan plan,
         TableLoader loader,
-        NetworkTrainer trainer,
-        Action pulse
+        ModelFitter trainer,
+        Action heartbeat
     )
     {
         _plan = plan;
-        Plans = plan.Members.Count > 0 ? plan.Members : [new MemberPlan(1, plan)];
-        var reader = new BlockReader(loader.Reader, job, plan.Continuation?.Since, pulse);
+        Plans = plan.GetModels();
+        var reader = new BlockReader(loader.Reader, job, plan.Continuation?.Since, heartbeat);
         var selector = new RowSelector(reader, job, plan);
         Rows = plan.Update is null
             ? selector.ForRetraining()
             : selector.ForUpdate(
                 FindNewlyTrainable(),
                 Plans.Max(member =>
-                    member.Plan.Model.Trees is null
-                        ? LinearUpdate.RecentPeriods
-                        : TreeUpdate.RecentPeriods
+                    (EstimatorRegistry.Of(member.Plan) as IIncrementalEstimator)?.RecentPeriods
+                    ?? LinearUpdate.RecentPeriods
                 )
             );
 
         var carried = plan.Update is null ? null : new CarriedArrays((WarmStartInput)job.Start!);
-        var open = plan.LearnsOpenRows ? new OpenRowReader(loader.Reader, job, pulse) : null;
+        var open = plan.LearnsOpenRows ? new OpenRowReader(loader.Reader, job, heartbeat) : null;
         if (open is not null)
             Rows = OpenRowSelector.Append(Rows, open.Scan(plan.Model));
         if (carried?.FindOpenUntil() is { } until)
@@ -103,19 +102,18 @@ internal sealed class RefitMembers
 
         IRefittedMember Create(TrainingPlan member, SplitTable table)
         {
-            if (carried is null || member.NeedsTorch())
+            if (
+                carried is null
+                || EstimatorRegistry.Of(member) is not IIncrementalEstimator estimator
+            )
                 return new RetrainedMember(member, table, Rows, trainer);
             if (Rows.OpenPeriods > 0)
                 table = table.Weight([.. Enumerable.Range(0, table.Rows).Select(Rows.WeightOf)]);
-            if (member.Model.Trees is null)
-            {
-                var extreme = ExtremeInputs.Find(member.Model, table, Rows);
-                Notes.AddRange(extreme.Notes);
-                return new LinearUpdate(member, table, extreme.Rows, carried, pulse);
-            }
-
-            var means = new UpdatedMeans(member, carried, LoadOldRows);
-            return new TreeUpdate(member, table, Rows, carried, trainer, means);
+            return estimator.OpenUpdate(
+                member,
+                table,
+                new(Rows, carried, trainer, LoadOldRows, Notes, heartbeat)
+            );
         }
     }
 

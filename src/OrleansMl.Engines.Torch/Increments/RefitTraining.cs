@@ -15,10 +15,14 @@ using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Increments;
 
-/// <summary>
-/// Fits a model twice. The judged fit holds recent rows out and gives the scores; the served fit learns those rows too. Both are
-/// reproducible, so an interrupted attempt starts again instead of writing checkpoints.
-/// </summary>
+/// <summary>Trains a model that is scored on held-out rows and then refitted on all rows. Updates and <c>refit: true</c> both run this way.</summary>
+/// <remarks>
+/// The newest rows matter most to a served model, but a model that has learned them cannot be scored on them. The run therefore fits twice. The
+/// first fit, which the manual calls the judged fit, holds out validation and test rows: it tunes thresholds, gives the run's metrics, and its
+/// test predictions are stored for later comparisons. The second, served fit repeats the method with those rows included. It cannot be scored,
+/// so it gets a sanity check: if its loss on the rows that it has just learned is clearly above the first fit's, the first is served. Both fits
+/// are deterministic, so an interrupted attempt starts again instead of writing checkpoints.
+/// </remarks>
 internal sealed class RefitTraining : ITrainingAttempt
 {
     private const int Fits = 2;
@@ -60,7 +64,7 @@ internal sealed class RefitTraining : ITrainingAttempt
         _clock = new TrainingClock(context.Time, _job.TrainingSecondsBefore);
         Model = plan.Model;
 
-        var trainer = new NetworkTrainer(
+        var trainer = new ModelFitter(
             _job,
             new QuietObserver(observer, () => Progress),
             context.Time,

@@ -14,16 +14,18 @@ internal sealed class RetrainedMember(
     TrainingPlan plan,
     SplitTable table,
     RefitRows rows,
-    NetworkTrainer trainer
+    ModelFitter trainer
 ) : IRefittedMember
 {
     private readonly FoldLengths _lengths = new(1);
     private (TrainingPlan Plan, int Rows)? _sized;
 
-    private bool IsFineTuned => plan.Update is not null && !plan.Model.IsKernel();
+    private bool IsFineTuned => plan.Update is not null && plan.Family.Traits.TakesGradientSteps;
 
     public IFittedModel? OpenStart() =>
-        IsFineTuned ? trainer.OpenStart(plan, table.Take(rows.With(RowRoles.New))) : null;
+        IsFineTuned && EstimatorRegistry.Of(plan) is TorchEstimator estimator
+            ? estimator.OpenStart(trainer, plan, table.Take(rows.With(RowRoles.New)))
+            : null;
 
     public MemberFit Fit(bool isServed)
     {
@@ -65,7 +67,7 @@ internal sealed class RetrainedMember(
                     [.. weights.Zip(rows.BalancingWeights(learned), (own, other) => own * other)]
                 )
             );
-        if (table.Targets[0].Weights is not null && plan.NeedsTorch() && !plan.Model.IsKernel())
+        if (table.Targets[0].Weights is not null && plan.Family.Traits.TakesGradientSteps)
             return table.Take(Repeat(learned, [.. weights]));
 
         var taken = learned.Length == table.Rows ? table : table.Take(learned);

@@ -7,6 +7,11 @@ using OrleansMl.Engines.Torch.Increments.Rows;
 namespace OrleansMl.Engines.Torch.Increments;
 
 /// <summary>How much an update changes the stable trees.</summary>
+/// <remarks>
+/// The rounds grow with the logarithm of the dataset's size, so a batch counts in proportion to its share of all rows. If recent batches
+/// favored the correction, the stable trees are out of date and get up to the full number of rounds. A large update may also split on the rows'
+/// ages, so that the trees attribute a drift to time and not to other inputs.
+/// </remarks>
 /// <param name="Rounds">The rounds that it adds.</param>
 /// <param name="Strength">What those can learn, as a fraction of what the default rounds can.</param>
 /// <param name="UsesAges">Whether they split on the rows' ages.</param>

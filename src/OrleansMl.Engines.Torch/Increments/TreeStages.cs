@@ -2,6 +2,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators;
@@ -10,7 +11,7 @@ using OrleansMl.Engines.Torch.Estimators.Trees;
 namespace OrleansMl.Engines.Torch.Increments;
 
 /// <summary>Grows the trees that an update adds to the offsets of its rows. Each result has the trees of every output.</summary>
-internal sealed class TreeStages(TrainingPlan plan, NetworkTrainer trainer)
+internal sealed class TreeStages(TrainingPlan plan, ModelFitter trainer)
 {
     /// <summary>The resolution of ages, in periods. With a finer one, the last few rows would decide every prediction.</summary>
     private const double AgeStep = 0.05;

@@ -9,16 +9,20 @@ using OrleansMl.Engines.Torch.Increments.Rows;
 
 namespace OrleansMl.Engines.Torch.Increments;
 
-/// <summary>
-/// Updates boosted trees. The stable trees are shrunk, and joined by trees that learn the new rows and a sample of the old ones. A few small
-/// trees then correct them toward the recent rows, or toward all rows alike. The next update replaces these corrections.
-/// </summary>
+/// <summary>Updates boosted trees on new rows, at a bounded model size.</summary>
+/// <remarks>
+/// Appending trees for each batch would overfit it and grow without limit. Instead, the earlier stable trees are scaled down and cut to a limit
+/// of rounds, which forgets a part of what they knew. New rounds are then boosted from their scores, on the new rows and a replayed sample of
+/// old ones, and so restore it from current data (<see cref="TreeGrowth"/> decides how many). Two small corrections are boosted from the stable
+/// scores: one weights rows by an exponential decay of their age, and follows a lasting drift; the other weights all rows alike, and undoes a
+/// passing one. <see cref="Blend"/> chooses which is served, and how much of it. The next update replaces both.
+/// </remarks>
 internal sealed class TreeUpdate(
     TrainingPlan plan,
     SplitTable table,
     RefitRows rows,
     CarriedArrays carried,
-    NetworkTrainer trainer,
+    ModelFitter trainer,
     UpdatedMeans means
 ) : IRefittedMember
 {

@@ -8,7 +8,12 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Increments;
 
-/// <summary>Keeps the target encoding of trees current, by carrying each category's sums from update to update.</summary>
+/// <summary>Keeps the target encoding of trees current.</summary>
+/// <remarks>
+/// A category's encoding is its shrunk mean target, which depends only on sums over its rows. Each version stores those sums, so an update adds
+/// the new rows to them without reading the old ones. As in a first training, a row is encoded with the means of the other folds, because the
+/// trees would otherwise learn to read its own target from the mean.
+/// </remarks>
 /// <param name="loadOldRows">Loads about as many old rows as it is given, and returns the number of all for each of them. Only a version without carried sums needs them.</param>
 internal sealed class UpdatedMeans(
     TrainingPlan plan,

@@ -53,7 +53,7 @@ public sealed class BacktestRunner(
 
         public TrainingPlan Plan(TrainingJob job) =>
             TrainingPlanner.Plan(
-                job.ParseConfig(File.OpenRead),
+                job.GetConfig(File.OpenRead),
                 job.Dataset,
                 start: StartWeights.Read(job.Start)
             );

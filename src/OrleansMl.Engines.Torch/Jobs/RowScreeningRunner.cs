@@ -9,7 +9,6 @@ using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Inference;
 using OrleansMl.Engines.Torch.Screening;
 using OrleansMl.Engines.Torch.Training;
-using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Jobs;
 
@@ -29,10 +28,13 @@ public sealed class RowScreeningRunner(
 
     private RowScreeningOutcome Screen(RowScreeningJob job, ITrainingObserver observer)
     {
-        torch.set_num_threads(job.Threads);
-        var batcher = new MicroBatcher(_options.OpenDevice(job.Device));
+        var batcher = new Lazy<MicroBatcher>(() =>
+        {
+            LibTorch.Start("the screening of these rows trains a network", job.Threads);
+            return new(_options.OpenDevice(job.Device));
+        });
         var budget = MemoryBudget.Of(job, _options.DatasetMemoryShare);
-        var quiet = new QuietObserver(observer, () => NetworkTrainer.InitialProgress);
+        var quiet = new QuietObserver(observer, () => ModelFitter.InitialProgress);
 
         // The screening plans its own models, and passes them their rows.
         var training = job.OnSameSlot(
@@ -43,7 +45,7 @@ public sealed class RowScreeningRunner(
                 ShardPaths = [],
             }
         );
-        var trainer = new NetworkTrainer(training, quiet, time, () => batcher);
+        var trainer = new ModelFitter(training, quiet, time, () => batcher.Value);
 
         Directory.CreateDirectory(job.ScratchDirectory);
         using var embeddings = new FrozenEmbeddings(reader, job, budget, quiet, time);

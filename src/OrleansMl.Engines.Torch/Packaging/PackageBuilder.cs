@@ -12,6 +12,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Objectives;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.WarmStart;
 using TorchSharp;
@@ -85,7 +86,10 @@ internal sealed class PackageBuilder
         ITrainingObserver observer
     )
     {
-        torch.set_num_threads(job.Threads);
+        LibTorch.Start(
+            "a federated job checks the gradients that its devices compute",
+            job.Threads
+        );
         var start = InitialModel.Of(job);
         var tuning = ModelTuning.FromJson(job.Tuning);
         var plan = PackagePlanner.Plan(

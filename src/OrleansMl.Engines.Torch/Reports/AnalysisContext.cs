@@ -14,7 +14,6 @@ using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Estimators.Trees;
 using OrleansMl.Engines.Torch.Models;
-using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Updates.Safetensors;
 using TorchSharp;
 
@@ -27,6 +26,7 @@ internal sealed class AnalysisContext
     private readonly ITrainingObserver _observer;
     private readonly TimeProvider _time;
     private readonly MemoryBudget _budget;
+    private readonly Lazy<MicroBatcher> _batcher;
 
     public AnalysisContext(
         AnalysisJob job,
@@ -40,16 +40,17 @@ internal sealed class AnalysisContext
         _observer = observer;
         _time = time;
         _budget = budget;
-
-        // This also loads torch's OpenMP, which must come before LightGBM's.
-        torch.set_num_threads(job.Threads);
-        Batcher = new MicroBatcher(openDevice(job.Device));
+        _batcher = new(() =>
+        {
+            LibTorch.Start("the analysis runs a network", job.Threads);
+            return new(openDevice(job.Device));
+        });
     }
 
     /// <summary>Plans the version's configuration again, for training on some of its rows. It must not have a warm start.</summary>
     public TrainingPlan PlanTraining(ReportRows rows)
     {
-        var config = TrainingVocabularies.Copy(_job.Training.ParseConfig(), _job.OnnxPath, rows);
+        var config = TrainingVocabularies.Copy(_job.Training.GetConfig(), _job.OnnxPath, rows);
         var dataset = _job.Training.Dataset;
 
         // If the defaults have changed since, they could choose an input that the version does not have.
@@ -66,8 +67,8 @@ internal sealed class AnalysisContext
         return TrainingPlanner.Plan(config, dataset);
     }
 
-    /// <summary>Runs batches on the slot's device.</summary>
-    public MicroBatcher Batcher { get; }
+    /// <summary>Runs batches on the slot's device. Reading it loads LibTorch.</summary>
+    public MicroBatcher Batcher => _batcher.Value;
 
     /// <summary>The slot's device.</summary>
     public torch.Device Device => Batcher.Device;
@@ -90,6 +91,9 @@ internal sealed class AnalysisContext
         Func<string, TResult> skipped
     )
     {
+        if (!LibTorch.IsInstalled)
+            return skipped("gradients need LibTorch, which the worker does not include");
+
         if (graph is null)
         {
             using var network = LoadNetwork();
@@ -171,7 +175,7 @@ internal sealed class AnalysisContext
     /// <param name="validation">The rows for early stopping, if the plan uses it.</param>
     public IFittedModel Train(TrainingPlan plan, SplitTable rows, SplitTable validation)
     {
-        var trainer = new NetworkTrainer(_job.OnSameSlot(_job.Training), _observer, _time, () =>
+        var trainer = new ModelFitter(_job.OnSameSlot(_job.Training), _observer, _time, () =>
             Batcher
         );
         return trainer.Fit(TreeSizing.Choose(plan, rows, trainer), rows, validation);
@@ -189,7 +193,7 @@ internal sealed class AnalysisContext
     private Network LoadNetwork()
     {
         var plan = ReadPlan();
-        if (plan.Trees is not null)
+        if (!plan.Family.Traits.HasGradients)
             throw new InvalidInputException("A tree model has no gradients.");
 
         var file = SafetensorsFile.Read(_job.WeightsPath!);

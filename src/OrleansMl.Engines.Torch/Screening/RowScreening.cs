@@ -1,6 +1,5 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets.Screening;
-using OrleansMl.Core.Code;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Screening;
@@ -18,7 +17,7 @@ namespace OrleansMl.Engines.Torch.Screening;
 internal sealed class RowScreening(
     IDatasetReader reader,
     DatasetJob job,
-    NetworkTrainer trainer,
+    ModelFitter trainer,
     MemoryBudget budget,
     ITrainingObserver observer,
     FrozenEmbeddings embeddings
@@ -182,7 +181,7 @@ internal sealed class RowScreening(
         var classes = plan.Models[0].Model.Heads[0].Classes.Count;
         List<float[]> predictions = [];
         LabelNoiseModel? noise = null;
-        var progress = NetworkTrainer.InitialProgress with
+        var progress = ModelFitter.InitialProgress with
         {
             TotalSteps = Passes * plan.Models.Count * plan.Folds,
         };

@@ -49,13 +49,13 @@ internal sealed class BlockPreconditioner
     /// <param name="addCurvature">Adds a row's second derivative by each score.</param>
     /// <param name="meanCurvature">Their means over the rows.</param>
     /// <param name="penalties">The L2 penalty of each column.</param>
-    /// <param name="pulse">Called often; may throw to stop.</param>
+    /// <param name="heartbeat">Called often; may throw to stop.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Update(
         Action<int, double[]> addCurvature,
         double[] meanCurvature,
         double[] penalties,
-        Action pulse
+        Action heartbeat
     )
     {
         foreach (var block in _blocks)
@@ -64,7 +64,7 @@ internal sealed class BlockPreconditioner
         var curvature = new double[_blocks.Length];
         for (var start = 0; start < _rows.Rows; start += DesignRows.ChunkRows)
         {
-            pulse();
+            heartbeat();
             var count = _rows.Load(start);
             for (var i = 0; i < count; i++)
             {
@@ -80,7 +80,7 @@ internal sealed class BlockPreconditioner
 
         foreach (var block in _blocks)
         {
-            pulse();
+            heartbeat();
             Factor(block, penalties);
         }
     }

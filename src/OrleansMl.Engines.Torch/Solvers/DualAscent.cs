@@ -78,14 +78,14 @@ internal sealed class DualAscent
 
     /// <summary>Returns the weights in the order of <see cref="LinearObjective"/>; null if the rows are too alike to converge soon.</summary>
     /// <param name="maxGap">The duality gap at which to stop, as a fraction of the objective.</param>
-    /// <param name="pulse">Called before each pass over the rows; may throw to stop.</param>
-    public double[]? TrySolve(double maxGap, Action pulse)
+    /// <param name="heartbeat">Called before each pass over the rows; may throw to stop.</param>
+    public double[]? TrySolve(double maxGap, Action heartbeat)
     {
         var random = new SplitMix64(0);
         int[] order = [.. Enumerable.Range(0, _rows.Rows)];
         for (var pass = 0; pass < MaxPasses; pass++)
         {
-            pulse();
+            heartbeat();
             _lossSum = 0;
             _gap = 0;
             foreach (var row in order.OrderBy(_ => random.NextDouble()))

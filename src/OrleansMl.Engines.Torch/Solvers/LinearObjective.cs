@@ -84,14 +84,14 @@ internal sealed class LinearObjective
     public int CostOfBlocks => BlockPreconditioner.CostInPasses(_rows, _loss.Outputs);
 
     /// <summary>Factors each output's block of the second derivatives, where <see cref="Evaluate"/> was last.</summary>
-    public BlockPreconditioner Blocks(Action pulse)
+    public BlockPreconditioner Blocks(Action heartbeat)
     {
         _blocks ??= new BlockPreconditioner(_rows, _loss.Outputs);
         _blocks.Update(
             (row, sums) => _loss.AddCurvature(row, _states[row], sums),
             MeanCurvature(),
             _penalties,
-            pulse
+            heartbeat
         );
         return _blocks;
     }

@@ -2,13 +2,17 @@ using System.Runtime.CompilerServices;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
-/// <summary>
-/// Newton's method with conjugate gradients (Dembo, Eisenstat and Steihaug 1982). It never forms the Hessian, so it handles thousands of
-/// columns, millions of rows and collinear features.
-/// </summary>
+/// <summary>Takes the steps of a truncated Newton method (Dembo, Eisenstat and Steihaug 1982).</summary>
+/// <remarks>
+/// Each step solves the Newton system approximately, by preconditioned conjugate gradients. Those need only products of the Hessian with a
+/// vector, one pass over the rows each, so the Hessian is never formed, and thousands of columns, millions of rows and collinear features are
+/// no obstacle. The system is solved roughly far from the optimum and more exactly near it. The preconditioner is the Hessian's diagonal, until
+/// that has cost as many passes as computing <see cref="BlockPreconditioner"/> would. A backtracking line search with the Armijo condition sets
+/// the step's length, and the method stops when the Newton decrement is negligible.
+/// </remarks>
 /// <param name="objective">Convex.</param>
-/// <param name="pulse">Called before each pass over the rows; may throw to stop.</param>
-internal sealed class NewtonStep(LinearObjective objective, Action pulse)
+/// <param name="heartbeat">Called before each pass over the rows; may throw to stop.</param>
+internal sealed class NewtonStep(LinearObjective objective, Action heartbeat)
 {
     /// <summary>The convergence threshold on the remaining gain per row: an error of one millionth of the target's standard deviation.</summary>
     private const double Tolerance = 1e-12;
@@ -41,7 +45,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
     /// <summary>Takes a step. Returns false if the weights have converged.</summary>
     public bool Take(double[] weights)
     {
-        pulse();
+        heartbeat();
         // The steps are centered, so they could not remove a mean that the initial weights have.
         objective.Center(weights);
         var value = objective.Evaluate(weights, _gradient);
@@ -80,7 +84,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         // The blocks are computed only once the diagonal has cost as much, so that neither way takes more than twice the better one's time.
         var passes = Math.Min(objective.CostOfBlocks, MaxPasses);
         if (!Improve(direction, rest, Divide, passes) && passes < MaxPasses)
-            Improve(direction, rest, objective.Blocks(pulse).Apply, MaxPasses - passes);
+            Improve(direction, rest, objective.Blocks(heartbeat).Apply, MaxPasses - passes);
         return direction;
 
         void Divide(double[] vector)
@@ -113,7 +117,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
             if (pass == passes)
                 return false;
 
-            pulse();
+            heartbeat();
             objective.HessianVectorProduct(conjugate, _other);
             var curvature = Dot(conjugate, _other);
             if (!(curvature > 0))
@@ -173,7 +177,7 @@ internal sealed class NewtonStep(LinearObjective objective, Action pulse)
         var length = 1.0;
         for (var i = 0; i < MaxHalvings; i++, length /= 2)
         {
-            pulse();
+            heartbeat();
             for (var j = 0; j < weights.Length; j++)
                 there[j] = weights[j] + (length * direction[j]);
             if (objective.Evaluate(there, _other) <= value - (SufficientShare * length * gain))

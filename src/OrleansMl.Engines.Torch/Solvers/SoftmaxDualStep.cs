@@ -4,6 +4,11 @@ using OrleansMl.Core.Numerics;
 namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>Maximizes the dual of the softmax loss over one row's variables, which are its probabilities times its weight.</summary>
+/// <remarks>
+/// This is the coordinate step of <see cref="DualAscent"/>. It has no closed form, but its optimality conditions couple the classes only
+/// through one normalizing shift. Given the shift, each variable is a value of the Wright omega function. Newton's method in one dimension then
+/// finds the shift at which the variables add up to the row's weight.
+/// </remarks>
 internal static class SoftmaxDualStep
 {
     private const int MaxIterations = 50;

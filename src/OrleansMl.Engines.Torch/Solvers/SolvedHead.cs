@@ -1,13 +1,16 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
-using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
-/// <summary>Solves one output of a linear model. Its state is the network's weight and bias arrays, as doubles.</summary>
+/// <summary>Solves one output of a linear model. Its state is the weight and bias arrays, as doubles.</summary>
+/// <remarks>
+/// The problem is a generalized linear model with an L2 penalty, which is convex. It is solved by <see cref="NewtonStep"/>, or by
+/// <see cref="DualAscent"/> for a softmax over sparse text. The solver's parameters are fewer than the model's: two classes share one score,
+/// and a class without rows gets none, because its optimal bias would be minus infinity. This class translates between the two layouts.
+/// </remarks>
 internal sealed class SolvedHead
 {
     /// <summary>The logit of a class absent from the training rows, making it practically impossible.</summary>
@@ -26,7 +29,7 @@ internal sealed class SolvedHead
     private readonly bool _paired;
     private readonly RowLoss _loss;
     private readonly double _penalty;
-    private readonly Action _pulse;
+    private readonly Action _heartbeat;
     private NewtonStep? _newton;
     private bool _isSolved;
 
@@ -35,7 +38,7 @@ internal sealed class SolvedHead
         TargetColumn target,
         DesignRows rows,
         double penalty,
-        Action pulse
+        Action heartbeat
     )
     {
         _rows = rows;
@@ -57,13 +60,13 @@ internal sealed class SolvedHead
             : [0];
         // Two classes share one score s, with logits ±s/2.
         _paired = _outputs == 2 && _present.Length == 2;
-        _loss = LossOf(head, target);
+        _loss = RowLosses.Of(head, target, _present);
         if (target.Weights is not null)
             _loss = new WeightedLoss(_loss, target);
         if (target.Offsets is not null)
             _loss = new OffsetLoss(_loss, target, rows.Rows);
         _penalty = penalty;
-        _pulse = pulse;
+        _heartbeat = heartbeat;
     }
 
     /// <summary>Whether the solution only serves to compare penalties.</summary>
@@ -92,7 +95,7 @@ internal sealed class SolvedHead
             return true;
         }
 
-        _newton ??= new NewtonStep(new LinearObjective(_rows, _loss, _penalty), _pulse)
+        _newton ??= new NewtonStep(new LinearObjective(_rows, _loss, _penalty), _heartbeat)
         {
             IsRough = IsRough,
         };
@@ -112,7 +115,7 @@ internal sealed class SolvedHead
             return null;
 
         var dual = new DualAscent(_rows, softmax, _penalty);
-        var solution = dual.TrySolve(IsRough ? RoughGap : FinalGap, _pulse);
+        var solution = dual.TrySolve(IsRough ? RoughGap : FinalGap, _heartbeat);
         Loss = dual.Loss;
         return solution;
     }
@@ -149,72 +152,4 @@ internal sealed class SolvedHead
                 array[(output * width) + place] = own;
         }
     }
-
-    private RowLoss LossOf(HeadPlan head, TargetColumn target)
-    {
-        if (target is TargetColumn.Number number)
-            return head.Loss switch
-            {
-                LossKind.Poisson or LossKind.Tweedie => new TweedieLoss(head, number),
-                LossKind.MeanSquared => new SquaredLoss(head, number),
-                // A fit from scratch with such a loss only compares penalties.
-                _ => target.Offsets is null
-                    ? new SquaredLoss(head, number)
-                    : new RobustLoss(head, number),
-            };
-
-        var classes = target is TargetColumn.Binary ? [0, 1] : _present;
-        var shares = TargetDistributions(head, classes);
-        double[] totals = [.. shares.Select(share => share.Sum())];
-        var places = new int[classes[^1] + 1];
-        for (var k = 0; k < classes.Length; k++)
-            places[classes[k]] = k;
-        var mixed = new double[classes.Length];
-
-        if (target is TargetColumn.Binary || _paired)
-            return new LogisticLoss(SharesOf);
-        return new SoftmaxLoss(classes.Length, SharesOf, TotalOf);
-
-        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-        double TotalOf(int row) =>
-            target.Probabilities is null ? totals[ClassOf(row)] : SharesOf(row).Sum();
-
-        [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        int ClassOf(int row) =>
-            target is TargetColumn.Category category
-                ? places[category.Classes[row][0]]
-                : (int)((TargetColumn.Binary)target).Flags[row][0];
-
-        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-        double[] SharesOf(int row)
-        {
-            if (target.Probabilities is not { } labels)
-                return shares[ClassOf(row)];
-
-            // A probabilistic label mixes the rows of all classes. Off the diagonal, only label smoothing adds weight.
-            var probabilities = labels[row];
-            for (var k = 0; k < classes.Length; k++)
-            {
-                var own = probabilities[classes[k]];
-                var other = (k + 1) % classes.Length;
-                mixed[k] = (own * shares[k][k]) + ((1 - own) * shares[other][k]);
-            }
-            return mixed;
-        }
-    }
-
-    /// <summary>Returns each true class's weighted target distribution, with label smoothing applied.</summary>
-    private static double[][] TargetDistributions(HeadPlan head, int[] classes) =>
-        [
-            .. classes.Select(truth =>
-                classes
-                    .Select(other =>
-                        (
-                            (other == truth ? 1 - head.LabelSmoothing : 0)
-                            + (head.LabelSmoothing / (double)classes.Length)
-                        ) * (head.ClassWeights.Count > 0 ? head.ClassWeights[other] : 1)
-                    )
-                    .ToArray()
-            ),
-        ];
 }

@@ -14,22 +14,11 @@ internal sealed class Evaluator(
     TrainableModel network,
     HeadLoss loss,
     MicroBatcher batcher,
-    IReadOnlyList<OutputBaseline> baselines,
     TrainerConfig config
 )
 {
     /// <summary>A batch is dense, so each row of a vocabulary takes up to 1 MiB.</summary>
     private const int MaxVocabularyRows = 64;
-
-    /// <summary>Scores all rows of a table.</summary>
-    /// <param name="table">One or more rows.</param>
-    /// <param name="stop">Checked between batches.</param>
-    public ModelMetrics Evaluate(SplitTable table, CancellationToken stop)
-    {
-        var metrics = new ModelMetrics(network.Plan.Heads, baselines);
-        Evaluate(table, 0, table.Rows, [metrics], stop);
-        return metrics;
-    }
 
     /// <summary>Scores some rows of a table.</summary>
     /// <param name="into">The accumulators to update.</param>

@@ -134,9 +134,7 @@ internal static class WarmStartWarnings
         if (plan.Graph?.Objective is not null)
             return "Change the epochs or the learning rate.";
 
-        var settings = plan.Trees is null
-            ? "the epochs or the learning rate"
-            : "num_iterations or early_stopping_rounds";
+        var settings = plan.Family.Advice.FineTuningSettings;
         return $"Change {settings}, or remove start_from to train from scratch.";
     }
 }

@@ -114,7 +114,7 @@ internal sealed class RunInputs(
         // An online run follows rollbacks, so its start is not the parent of its later versions.
         if (
             spec is { Start: { } start, Topic: null }
-            && TrainingConfigParser.TryParse(spec.Config, out var config, out _)
+            && StoredConfigs.Find(spec.Config) is { } config
         )
             result = Warn(
                 result,

@@ -8,6 +8,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Features;
@@ -92,7 +93,7 @@ internal sealed class BacktestPlanner(
         var config = RetrainedTask.Of(served).Config;
         var state = await store.GetStateAsync(model, cancellationToken);
         if (config.Dataset.Name == RetrainingNames.Dataset(model) && state.Config.Length > 0)
-            config = TrainingConfigParser.Parse(state.Config);
+            config = StoredConfigs.Get(state.Config);
         else
             config = await FindFirstAsync(served, config, cancellationToken);
 
@@ -119,11 +120,11 @@ internal sealed class BacktestPlanner(
             && version.Lineage.Parent is { } parent
             && parent.Name == version.Id.Name
             && await grain.GetVersionAsync(parent.Version, cancellationToken)
-                is { Lineage.Config: { } yaml } earlier
+                is { Lineage.Config: not null } earlier
         )
         {
             version = earlier;
-            config = TrainingConfigParser.Parse(yaml);
+            config = TrainedVersion.Of(earlier).RequireConfig();
         }
         return config;
     }

@@ -73,7 +73,7 @@ public sealed class BatchScores(IGrainFactory grains, IProjects projects)
 
     private static bool IsTrainedOnRows(ModelVersionSnapshot version) =>
         version.Lineage is { Run: not null, Dataset: not null, QuantizedFrom: null, Privacy: null }
-        && !ModelHistories.IsOnline(version.Lineage)
+        && !TrainedVersion.Of(version).IsOnline
         && ComparedVersions.IsScoredByRow(version);
 
     private static DatasetVersionId SourceOf(ModelVersionSnapshot version) =>

@@ -10,7 +10,6 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
@@ -47,7 +46,7 @@ public sealed class ConfusionRows(
         // The matrix of a multi-label model is that of one tag, and that of a tagger or a segmentation counts tokens or pixels.
         if (
             version is not { Lineage.Dataset: not null, Signature.Objective: null }
-            || ReportTarget.ConfigOf(version) is not { Online: null } config
+            || TrainedVersion.Of(version).Config is not { Online: null } config
             || config.Outputs.Any(output => output.Type is FeatureType.Tags)
         )
             return null;

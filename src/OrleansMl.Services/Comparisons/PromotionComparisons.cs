@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Training;
 
 namespace OrleansMl.Services.Comparisons;
 
@@ -49,7 +50,7 @@ internal sealed class PromotionComparisons(IGrainFactory grains, ComparedVersion
         var candidate = await GetAsync(models[0], cancellationToken);
         var requirement = request.If
             ?? (
-                VersionKinds.IsUpdate(candidate)
+                TrainedVersion.Of(candidate).IsUpdate
                     ? PromotionRequirement.NoRegression
                     : PromotionRequirement.Better
             );

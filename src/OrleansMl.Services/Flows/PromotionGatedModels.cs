@@ -41,7 +41,7 @@ public sealed class PromotionGatedModels(IGrainFactory grains)
     private async Task<string?> ModelOfAsync(string kind, string text, CancellationToken stop)
     {
         if (kind == TrainStep.Kind)
-            return TrainingConfigParser.TryParse(text, out var config, out _) ? config.Model : null;
+            return StoredConfigs.Find(text)?.Model;
         if (
             kind != SearchWork.Kind
             || !Document.TryRead(

@@ -1,10 +1,8 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
 
@@ -24,11 +22,7 @@ public sealed class TrainStep(IGrainFactory grains, RunSubmission submission, Ti
         ["run", "model", "version", "dataset", "promoted", "metrics", "warnings"];
 
     /// <inheritdoc/>
-    public override void Check(string document)
-    {
-        if (!TrainingConfigParser.TryParse(document, out _, out var errors))
-            throw DocumentError.ToException("training configuration", errors);
-    }
+    public override void Check(string document) => RunSubmission.Parse(document);
 
     /// <inheritdoc/>
     public override IEnumerable<ResourceUse> GetUses(string document) =>

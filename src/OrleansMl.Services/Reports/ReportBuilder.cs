@@ -203,7 +203,7 @@ internal sealed partial class ReportBuilder(
                 "a quantized model has no gradients",
             null when isFromTrainingRun =>
                 "gradients cannot be computed for ensembles or for models whose file does not describe their network",
-            { Trees: not null } => "a tree model has no gradients",
+            { Family.Traits.HasGradients: false } => "a tree model has no gradients",
             not null when plan.Heads.Any(head => head.VariancePower is not null) =>
                 "reports compute no gradients for the poisson and tweedie losses",
             null when worker is not null => await FindImportObstacleAsync(stop),

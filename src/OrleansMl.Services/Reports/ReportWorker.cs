@@ -3,8 +3,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Reports;
-using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
@@ -54,7 +54,7 @@ internal sealed class ReportWorker(
         {
             Kind = AnalysisDocument.Kind,
             Document = JsonSerializer.Serialize(document, ContractsJson.Options),
-            Needs = GetNeeds(ReportTarget.ConfigOf(version), compute?.Accelerator),
+            Needs = GetNeeds(TrainedVersion.Of(version).Config, compute?.Accelerator),
             Inputs = [input],
             KeepFor = Retention,
             SubmittedBy = $"report/{report}",

@@ -101,7 +101,7 @@ internal sealed partial class LeakRemoval(
             ? await DedicatedThread.RunAsync(
                 () =>
                     new InputSample(
-                        TrainingConfigParser.Parse(cycle.State.Config),
+                        StoredConfigs.Get(cycle.State.Config),
                         trained,
                         inputs,
                         labels: null,

@@ -8,14 +8,12 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Decisions;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Retraining.Rules;
 
 namespace OrleansMl.Services.Retraining;
@@ -197,7 +195,7 @@ internal sealed class RetrainingSwitch(
     {
         var name = training.Config.Dataset.Name;
         if (name == RetrainingNames.Dataset(training.Version.Id.Name) && state.Config is not "")
-            name = TrainingConfigParser.Parse(state.Config).Dataset.Name;
+            name = StoredConfigs.Get(state.Config).Dataset.Name;
 
         var dataset = await grains.GetGrain<IDatasetGrain>(name).GetAsync(cancellationToken);
         return

@@ -7,6 +7,8 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Validation;
 using OrleansMl.Services.Datasets;
 
@@ -76,8 +78,12 @@ public sealed class TrainingConventions(
     )
     {
         // A rule has no rows, but its requests join those of the application's dataset.
-        if (version.Lineage is { IsRule: true, Dataset: null, Bundle: null, Config: { } rule })
-            return await TrainingDatasets.DescribeLatestAsync(grains, rule, cancellationToken);
+        if (version.Lineage is { IsRule: true, Dataset: null, Bundle: null, Config: not null })
+            return await TrainingDatasets.DescribeLatestAsync(
+                grains,
+                TrainedVersion.Of(version).RequireConfig(),
+                cancellationToken
+            );
 
         var rows = await TrainingDatasets.DescribeAsync(
             grains,
@@ -94,7 +100,11 @@ public sealed class TrainingConventions(
             return rows;
 
         // Pseudonyms show in the values of the outcomes, but redaction does not.
-        var table = await TrainingDatasets.DescribeLatestAsync(grains, config, cancellationToken);
+        var table = await TrainingDatasets.DescribeLatestAsync(
+            grains,
+            StoredConfigs.Get(config),
+            cancellationToken
+        );
         return rows with
         {
             PersonalData = table

@@ -30,11 +30,11 @@ public static class TrainingDatasets
     /// <summary>Returns the description of the latest version of the dataset that a configuration names; null if it has none.</summary>
     internal static Task<DatasetManifest?> DescribeLatestAsync(
         IGrainFactory grains,
-        string config,
+        TrainingConfig config,
         CancellationToken cancellationToken
     ) =>
         grains
-            .GetGrain<IDatasetGrain>(TrainingConfigParser.Parse(config).Dataset.Name)
+            .GetGrain<IDatasetGrain>(config.Dataset.Name)
             .DescribeVersionAsync(version: null, cancellationToken);
 
     internal static async Task<DatasetManifest?> DescribeAsync(

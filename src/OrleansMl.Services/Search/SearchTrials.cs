@@ -160,7 +160,7 @@ internal sealed class SearchTrials(
     // An invalid configuration is still submitted, so that its trial reports the error.
     private static WorkNeeds GetNeeds(string config)
     {
-        if (!TrainingConfigParser.TryParse(config, out var parsed, out _))
+        if (StoredConfigs.Find(config) is not { } parsed)
             return new WorkNeeds { Accelerator = Accelerators.Cpu };
 
         return new WorkNeeds

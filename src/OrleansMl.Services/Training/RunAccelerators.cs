@@ -23,11 +23,7 @@ internal static class RunAccelerators
     )
     {
         var requested = config.Compute.Accelerator;
-        var trainsOnGpu =
-            plan.Members.Count == 0
-                ? plan.NeedsTorch()
-                : plan.Members.Any(member => member.Plan.NeedsTorch());
-        if (requested == Accelerators.Cpu || trainsOnGpu)
+        if (requested == Accelerators.Cpu || plan.NeedsTorch())
             return (requested, []);
 
         var embedsOnGpu =

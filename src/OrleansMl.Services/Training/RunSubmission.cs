@@ -219,10 +219,7 @@ public sealed class RunSubmission(
     /// <exception cref="InvalidInputException">The configuration is invalid.</exception>
     public static IEnumerable<ResourceUse> GetUses(string yaml)
     {
-        if (!TrainingConfigParser.TryParse(yaml, out var config, out var errors))
-            throw InvalidConfiguration(errors);
-
-        foreach (var use in config.GetUses())
+        foreach (var use in Parse(yaml).GetUses())
             yield return use;
     }
 
@@ -318,11 +315,15 @@ public sealed class RunSubmission(
         Action<string> requireModel
     ) => yaml == config.Source ? config : Parse(yaml, requireModel);
 
+    /// <exception cref="InvalidInputException">The configuration is invalid.</exception>
+    internal static TrainingConfig Parse(string yaml) =>
+        TrainingConfigParser.TryParse(yaml, out var config, out var errors)
+            ? config
+            : throw InvalidConfiguration(errors);
+
     private TrainingConfig Parse(string yaml, Action<string> requireModel)
     {
-        if (!TrainingConfigParser.TryParse(yaml, out var config, out var errors))
-            throw InvalidConfiguration(errors);
-
+        var config = Parse(yaml);
         projects.Require(config.Model, config.GetUses());
         requireModel(config.Model);
         if (config.StartFrom is { } start)

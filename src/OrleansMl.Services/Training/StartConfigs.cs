@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Increments;
 
@@ -31,9 +32,8 @@ internal sealed class StartConfigs(IGrainFactory grains, TrainingStarts starts)
 
         if (
             config.Rows is not TrainingRowScope.New
-            || await model.GetVersionAsync(number, cancellationToken)
-                is not { Lineage.Config: { } yaml } version
-            || !TrainingConfigParser.TryParse(yaml, out var earlier, out _)
+            || await model.GetVersionAsync(number, cancellationToken) is not { } version
+            || TrainedVersion.Of(version).Config is not { } earlier
         )
             return config.Source;
 

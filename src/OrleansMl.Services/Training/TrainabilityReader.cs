@@ -5,6 +5,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Services.Training;
@@ -34,7 +35,7 @@ public sealed class TrainabilityReader(TrainingStarts starts, ILocalArtifacts lo
             return Trainabilities.None(
                 $"it is quantized; a warm start uses its original, {original}"
             );
-        if (TrainingStarts.IsEnsemble(version))
+        if (TrainedVersion.Of(version).IsEnsemble)
             return Trainabilities.None(
                 "it is an ensemble of several models, which can only be updated with 'rows: new'"
             );

@@ -7,8 +7,8 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Features.Inputs;
@@ -124,7 +124,7 @@ public sealed class TrainingStarts(
                 $"{id} is a pipeline and has no weights. Specify one of its models."
             );
         if (
-            IsEnsemble(version)
+            TrainedVersion.Of(version).IsEnsemble
             && !(isForNewRows && await HasMemberPlansAsync(version, cancellationToken))
         )
             throw new InvalidInputException(
@@ -168,7 +168,7 @@ public sealed class TrainingStarts(
     )
     {
         ArgumentNullException.ThrowIfNull(version);
-        if (IsEnsemble(version))
+        if (TrainedVersion.Of(version).IsEnsemble)
             return null;
 
         using var lease = await local.AcquireAsync(version.Onnx, cancellationToken);
@@ -176,11 +176,6 @@ public sealed class TrainingStarts(
             ? plan
             : await PlanAgainAsync(version, cancellationToken);
     }
-
-    internal static bool IsEnsemble(ModelVersionSnapshot version) =>
-        version.Lineage.Config is { } yaml
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
-        && config.Members.Count > 1;
 
     /// <summary>Returns whether an ensemble's file describes its members.</summary>
     internal async Task<bool> HasMemberPlansAsync(
@@ -204,7 +199,10 @@ public sealed class TrainingStarts(
         CancellationToken cancellationToken
     )
     {
-        if (version.Lineage is not { Config: { } config, Dataset: { } dataset })
+        if (
+            version.Lineage.Dataset is not { } dataset
+            || TrainedVersion.Of(version).Config is not { } config
+        )
             return null;
         var manifest = await grains
             .GetGrain<IDatasetGrain>(dataset.Name)

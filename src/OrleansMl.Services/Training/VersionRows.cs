@@ -1,9 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Projects;
@@ -89,27 +87,11 @@ internal static class VersionRows
     {
         if (version.Evaluations.Any(evaluation => evaluation.Split == "cross_validation"))
             return true;
-        if (
-            version.Lineage.Config is not { } yaml
-            || !TrainingConfigParser.TryParse(yaml, out var config, out _)
-        )
+        if (TrainedVersion.Of(version).Config is not { } config)
             return false;
 
         return config.CrossValidation is not null
             || TaskRegistry.Of(version.Signature).FitsValidationRows
-            || (
-                config
-                    is {
-                        ModelType: ModelType.Network,
-                        StartFrom: null,
-                        Online: null,
-                        Privacy: null
-                    }
-                && config.Combiner.Kind is not CombinerKind.Kernel
-                && config.Outputs.All(output =>
-                    output is { Loss.VariancePower: null, SampleWeight: null }
-                )
-                && AutomaticSettings.IsSolved(config, dataset)
-            );
+            || SolverDefaults.FitsValidationRows(config, dataset);
     }
 }

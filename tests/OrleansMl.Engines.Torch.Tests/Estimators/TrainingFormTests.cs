@@ -1,6 +1,7 @@
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Forms;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 
@@ -60,7 +61,7 @@ public sealed class TrainingFormTests
                 (Assert.Single(plan.Heads).Column, Assert.Single(plan.Inputs).Column)
             );
             if (family is not null)
-                Assert.Equal(family, ModelFamily.Of(config));
+                Assert.Equal(family, FamilyNames.Of(config));
         }
     }
 }

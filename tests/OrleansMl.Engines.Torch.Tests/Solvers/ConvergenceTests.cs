@@ -2,6 +2,7 @@ using CsCheck;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Solvers;
 
 namespace OrleansMl.Engines.Torch.Tests.Solvers;

@@ -1,4 +1,4 @@
-using OrleansMl.Engines.Torch.Solvers;
+using OrleansMl.Engines.Torch.Estimators;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Updates.Safetensors;

@@ -141,7 +141,7 @@ public static class ConditionMetrics
         if (declared.Count > 0)
             return [.. declared.Select(each => (each.Name, each.Type, each.Classes.Count))];
         if (spec.Model.Config is { } yaml)
-            return [.. TrainingConfigParser.Parse(yaml).Outputs.Select(o => (o.Name, o.Type, 0))];
+            return [.. StoredConfigs.Get(yaml).Outputs.Select(o => (o.Name, o.Type, 0))];
         if (start?.Heads.All(head => head is { Tag: null, Task: null, Objective: null }) != true)
             return [];
 

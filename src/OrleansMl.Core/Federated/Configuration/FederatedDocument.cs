@@ -287,9 +287,10 @@ public sealed record FederatedDocument : IUsesResources
 
     private static TrainingConfig? Read(string config, DocumentParseContext reading)
     {
-        if (TrainingConfigParser.TryParse(config, out var training, out var errors))
+        if (StoredConfigs.Find(config) is { } training)
             return training;
-        foreach (var error in errors)
+
+        foreach (var error in StoredConfigs.GetErrors(config))
             reading.ReportKey("model", "config", $"in the training configuration, {error}");
         return null;
     }
@@ -307,7 +308,7 @@ public sealed record FederatedDocument : IUsesResources
             yield return ResourceUse.Read(ResourceKind.Model, compared.Model);
         if (_spec.Statistics?.Dataset is { } created)
             yield return ResourceUse.Store(ResourceKind.Dataset, created);
-        if (Config is null || !TrainingConfigParser.TryParse(Config, out var training, out _))
+        if (StoredConfigs.Find(Config) is not { } training)
             yield break;
         foreach (var use in training.GetUses())
             yield return use;

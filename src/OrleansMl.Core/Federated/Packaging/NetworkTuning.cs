@@ -3,6 +3,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -34,11 +35,11 @@ internal static class NetworkTuning
     private static string? FindObstacle(ModelPlan model) =>
         model switch
         {
-            { Trees: not null } =>
+            { Family.Traits.HasGradients: false } =>
                 "it is a boosted tree model, which has no gradients. Start from a neural network or a linear model",
             _ when LogLinks.AreIn(model) =>
                 "it has a Poisson or Tweedie loss, which devices cannot train",
-            _ when model.IsKernel() =>
+            { Family: KernelFamily } =>
                 "it is a kernel model, whose weights contain training rows. Start from a neural network or a linear model",
             _ when model.Heads.Any(head => head.Type is FeatureType.Representation) =>
                 "it outputs a representation (an embedding). Start from a model that predicts a target",

@@ -2,7 +2,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Architectures.Numbers;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Increments;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Federated.Tables;
@@ -44,7 +44,7 @@ public static class AdditiveModels
     /// <summary>Returns a clause that says why the model cannot be made additive, or null if it can.</summary>
     public static string? FindObstacle(ModelPlan? plan)
     {
-        if (plan is null || !LinearStarts.IsLinear(plan))
+        if (plan is null || !LinearStarts.HasLinearLayers(plan))
             return "it is not a linear model";
         if (plan.Heads is not [{ Task: null, Tag: null, Shape.Count: 0, Exposure: null } head])
             return "it does not predict exactly one class or number";

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
-using OrleansMl.Core.Training.Increments;
+using OrleansMl.Core.Training.Families;
 
 namespace OrleansMl.Core.Federated.Tables;
 
@@ -114,7 +114,7 @@ public static class ModelGrowth
     {
         var tensors = plan switch
         {
-            { Trees: not null } or { Graph: not null } => null,
+            { Family.Traits.HasGradients: false } or { Graph: not null } => null,
             { Combiner: [LinearLayer { Bias: true }, ..] } => ParameterNames.OfLayers(
                 ParameterNames.Combiner,
                 plan.Combiner

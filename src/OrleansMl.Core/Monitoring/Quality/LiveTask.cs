@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
@@ -44,18 +43,15 @@ public sealed class LiveTask(ModelVersionSnapshot version)
 
     /// <summary>The columns of the inputs, followed by the label's. Empty unless the version was trained to predict one column.</summary>
     public IReadOnlyList<string> Columns =>
-        field ??=
-            version.Lineage.Config is { } yaml
-            && TrainingConfigParser.TryParse(yaml, out var config, out _)
-            && config.Outputs is [var output]
-                ?
-                [
-                    .. TrainedColumns
-                        .SignatureOf(version)
-                        .Inputs.Select(input => input.Column ?? input.Name),
-                    output.Column,
-                ]
-                : [];
+        field ??= TrainedVersion.Of(version).Outputs is [var output]
+            ?
+            [
+                .. TrainedColumns
+                    .SignatureOf(version)
+                    .Inputs.Select(input => input.Column ?? input.Name),
+                output.Column,
+            ]
+            : [];
 
     /// <summary>The number of named classes; 0 for a boolean output, and for other tasks.</summary>
     public int ClassCount => version.Signature.ClassLabels.Count;

@@ -34,7 +34,7 @@ public sealed class GradientSection : IReportSection
         {
             if (
                 wantsLayer
-                || context.Plan is { Trees: null }
+                || context.Plan is { Family.Traits.HasGradients: true }
                 || context.Version.Lineage.Config is null
             )
                 section.Skip("integrated gradients and activations", obstacle);

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Reports.Explanations;
-using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Training;
 
 namespace OrleansMl.Core.Reports.Membership;
 
@@ -69,7 +69,7 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
                 $"The model was fine-tuned from {parent}. The attack treats the whole training split as seen in training. This includes rows that only an earlier model version was trained on."
             );
         if (
-            ReportTarget.ConfigOf(context.Version)?.Trainer.MaxSteps is not null
+            TrainedVersion.Of(context.Version).Config?.Trainer.MaxSteps is not null
             && context.Run?.Progress is { Epoch: <= 1 }
         )
             section.AddNote(

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Training.Families;
 
 namespace OrleansMl.Core.Reports.Membership;
 
@@ -221,8 +222,7 @@ public sealed class MembershipSection : IReportSection
         var remedy = context switch
         {
             { Version.Lineage.Privacy: not null } => "train with a smaller ε",
-            { Plan.Trees: not null } => "use fewer or smaller trees, or a higher min_data_in_leaf",
-            _ => "regularize the model, stop training earlier, or train with differential privacy",
+            _ => (context.Plan?.Family ?? ModelFamily.Network).Advice.Memorization,
         };
         if (rows.IsShifted)
             section.AddFinding(

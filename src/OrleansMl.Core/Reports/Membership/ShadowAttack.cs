@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Privacy.MembershipInference;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Rows;
-using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training;
 
 namespace OrleansMl.Core.Reports.Membership;
 
@@ -85,9 +85,9 @@ internal static class ShadowAttack
     }
 
     private static string? FindRowScales(ReportContext context) =>
-        context.Version.Lineage.Config is { } yaml
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
-        && config.Outputs.Any(output => (output.SampleWeight ?? output.Exposure) is not null)
+        TrainedVersion
+            .Of(context.Version)
+            .Outputs.Any(output => (output.SampleWeight ?? output.Exposure) is not null)
             ? "shadow models have no sample weights or exposures, so they would not resemble this version"
             : null;
 
@@ -97,7 +97,7 @@ internal static class ShadowAttack
             { Version.Lineage.Privacy: not null } =>
                 "shadow models are trained without differential privacy, so they would not resemble this version",
             { Options.ShadowModels: 0 } => "shadow_models is 0",
-            _ when ReportTarget.ConfigOf(context.Version)?.StartFrom is not null =>
+            _ when TrainedVersion.Of(context.Version).Config?.StartFrom is not null =>
                 "shadow models are trained from scratch, so they would not resemble this fine-tuned version",
             _ => context.RetrainingObstacle,
         };

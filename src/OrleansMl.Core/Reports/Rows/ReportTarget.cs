@@ -5,7 +5,6 @@ using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Tasks;
 
@@ -32,12 +31,15 @@ internal sealed record ReportTarget(
         if (TaskRegistry.Of(version.Signature) is { IsNamed: true } task)
             return task.ReportObstacle;
 
-        var outputs = ConfigOf(version)?.Outputs ?? [];
+        var outputs = TrainedVersion.Of(version).Outputs;
         if (outputs.Any(output => output.Type is FeatureType.Tags))
             return "reports do not support multi-label outputs";
         if (outputs.Any(output => output.Type is FeatureType.Vector))
             return "reports do not support vector targets";
-        if (ConfigOf(version)?.Inputs.Any(input => input.Type is FeatureType.Tensor) is true)
+        if (
+            TrainedVersion.Of(version).Config?.Inputs.Any(input => input.Type is FeatureType.Tensor)
+            is true
+        )
             return "reports do not support tensor inputs";
         var isEmbedding =
             outputs.Count == 0
@@ -45,13 +47,6 @@ internal sealed record ReportTarget(
                 : outputs.All(output => output.Type is FeatureType.Representation);
         return isEmbedding ? "the model returns an embedding, which has no ground truth" : null;
     }
-
-    /// <summary>Returns a version's training configuration; null for an import.</summary>
-    public static TrainingConfig? ConfigOf(ModelVersionSnapshot version) =>
-        version.Lineage.Config is { } yaml
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
-            ? config
-            : null;
 
     /// <summary>Finds the target.</summary>
     /// <param name="version">The model.</param>
@@ -80,7 +75,7 @@ internal sealed record ReportTarget(
             );
 
         var column = RequireColumn(dataset, "label", label);
-        if (ConfigOf(version)?.Outputs is { Count: > 1 } targets)
+        if (TrainedVersion.Of(version).Outputs is { Count: > 1 } targets)
             throw new InvalidInputException(
                 $"label: model {version.Id} has several targets, so 'label' must name one of them. Expected one of {string.Join(", ", targets.Select(target => $"'{target.Name}'"))}, got '{label}'."
             );

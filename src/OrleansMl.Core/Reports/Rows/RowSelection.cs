@@ -279,7 +279,7 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
     )
     {
         // After a cross-validation, Newton's method or a refit, the final model is trained on the validation rows too.
-        var config = ReportTarget.ConfigOf(version);
+        var config = TrainedVersion.Of(version).Config;
         string[] heldOut =
             config?.CrossValidation is null && version.Lineage.Seen?.HoldsOutValidation != false
                 ? ["test", "validation"]

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Reports.Rows;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Reports.Tasks;
@@ -26,7 +27,7 @@ internal sealed record TaskColumns(string? Label, string? Query)
     )
     {
         var task = TaskRegistry.Of(version.Signature);
-        var configured = ReportTarget.ConfigOf(version)?.Outputs[0];
+        var configured = TrainedVersion.Of(version).Config?.Outputs[0];
         var output = version.Signature.Outputs[0];
         var trained = configured?.Column ?? output.Column ?? output.Name;
         if (task.ReadsHistory || IsScoredInGraph(version.Signature))

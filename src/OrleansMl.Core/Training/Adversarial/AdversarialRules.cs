@@ -51,7 +51,7 @@ internal static class AdversarialRules
             return "adversarial training cannot be combined with 'online'; remove one of them.";
         if (config.LearnsRepresentation)
             return "adversarial training needs labels, but an output of type 'representation' has none. Add adversarial training later, when you fine-tune the model with 'start_from'.";
-        if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
+        if (config.Family.Traits.IsSolved)
             return "adversarial training cannot be combined with the newton optimizer, which does not train in batches; use adam.";
         if (changed.Length == 0)
             return $"the attack cannot change any input at epsilon {epsilon}. Adversarial training changes only images, numbers and vectors. To change an integer column, the attack's budget (epsilon × the column's standard deviation) must be at least 1. Raise epsilon, or remove this setting.";

@@ -5,7 +5,6 @@ using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -137,13 +136,7 @@ internal static class InputPlanner
             Datatype = datatype,
             FlagsMissing =
                 column.Train.Missing > 0
-                && config
-                    is {
-                        CountsVocabularies: true,
-                        ModelType: ModelType.Network,
-                        Trainer.Optimizer.Kind: OptimizerKind.Newton,
-                        Combiner.Kind: not CombinerKind.Kernel
-                    }
+                && config is { CountsVocabularies: true, Family.Traits.AddsMissingIndicators: true }
                 && !config.HasKey($"{column.Path}.preprocessing.missing"),
         };
     }

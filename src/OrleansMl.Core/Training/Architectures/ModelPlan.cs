@@ -1,5 +1,7 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Architectures;
@@ -25,8 +27,9 @@ public sealed record ModelPlan(
     /// <summary>The imported graph that takes the place of the encoders and the combiner; null for a configured model.</summary>
     public GraphPlan? Graph { get; init; }
 
-    /// <summary>Returns whether the model is kernel ridge regression.</summary>
-    public bool IsKernel() => Combiner is [KernelLayer];
+    /// <summary>The family of its structure, in which a linear model is a network without hidden layers.</summary>
+    [JsonIgnore]
+    public ModelFamily Family => ModelFamily.Of(this);
 
     /// <summary>Returns whether an input multiplies a prediction instead of being a feature.</summary>
     public bool IsExposure(InputPlan input) => Heads.Any(head => head.Exposure == input.Name);

@@ -2,9 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Adversarial;
-using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Architectures.Images;
-using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Architectures.Text;
@@ -12,6 +10,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Configuration.Times;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Increments;
 using OrleansMl.Core.Training.Objectives;
@@ -95,7 +94,7 @@ public static class TrainingPlanner
             : AllInputs.List(config, dataset, reading, start?.InputNames(), start?.InputTypes());
         if (start is { Graph: null })
             start = FeatureMatching.Align(start, listed);
-        if (start is not null && RefitRules.IsSolved(listed, start))
+        if (start is not null && SolverDefaults.SolvesUpdate(listed, start))
             start = LinearStarts.WithOneHot(start);
         (listed, var encoders) = PretrainedInputs.Assign(
             listed,
@@ -121,7 +120,7 @@ public static class TrainingPlanner
             EncoderDefaults.AppliesTo(listed, start)
                 ? EncoderDefaults.Decide(listed, dataset, start)
             : start?.Graph is not null ? GraphDefaults.Decide(listed, dataset, start)
-            : AutomaticSettings.Decide(listed, dataset, start);
+            : listed.Family.ApplyDefaults(listed, dataset, start);
         if (hasRows)
             RowScales.Check(completed, columns, start);
         plan =
@@ -170,7 +169,7 @@ public static class TrainingPlanner
                     .. config.Privacy is null ? [] : plan.Notes,
                     .. JoinedRows.Notes(config, dataset),
                     .. leftOut,
-                    .. start is null ? AutomaticSettings.Notes(listed, dataset) : [],
+                    .. start is null ? SolverDefaults.Notes(listed, dataset) : [],
                     .. completed.Members.Count > 0
                         ? []
                         : ProbabilisticTargets.Notes(plan.Model, dataset),
@@ -207,7 +206,7 @@ public static class TrainingPlanner
         ModelStart? start
     )
     {
-        var trees = config.ModelType is ModelType.Trees ? config.Trees : null;
+        var family = config.Family;
         var inputs = config
             .Inputs.Select(
                 (input, i) =>
@@ -221,9 +220,7 @@ public static class TrainingPlanner
             )
             .Select(
                 (input, i) =>
-                    input is null ? null
-                    : trees is null ? EncoderTuning.Plan(input, config, i, start, reading)
-                    : TreeInputs.Of(input, config.Inputs[i], start?.Input(input.Name))
+                    input is null ? null : family.PlanInput(input, config, i, start, reading)
             )
             .ToList();
         var names = new FeatureNames([
@@ -257,9 +254,7 @@ public static class TrainingPlanner
                     RowScales.AddTo(head, output, exposures, columns)
                 )
                 .ToList();
-        CheckTrainer(config, columns, reading);
-        if (trees is not null)
-            TreeRules.Check(config, trees, columns.TrainRows, reading);
+        family.CheckSettings(config, columns, reading);
         if (reading.Failed)
             return null;
 
@@ -267,24 +262,9 @@ public static class TrainingPlanner
             [.. inputs.Select(i => i!)],
             combiner.Layers,
             combiner.Width,
-            TargetPrecision.ShareOffsets([.. heads.Select(h => trees is null ? h! : h!.ForTrees())])
-        )
-        {
-            Trees = trees,
-        };
-        if (
-            trees is not null
-            && start is null
-            && config is { CountsVocabularies: true, Task: not TableTask }
-        )
-            model = CategoryDefaults.WithTargetMeans(model);
-        if (config.Combiner.Kind is CombinerKind.Kernel)
-            model = KernelPlanner.Plan(
-                model,
-                config.Combiner,
-                columns.TrainRows + columns.ValidationRows,
-                reading
-            );
+            TargetPrecision.ShareOffsets([.. heads.Select(head => family.PlanHead(head!))])
+        );
+        model = family.PlanModel(model, config, columns, start, reading);
         return Complete(config, model, columns, reading, start);
 
         IReadOnlyList<HeadPlan?> PlanHeads(OutputFeatureConfig output, int index)
@@ -312,7 +292,7 @@ public static class TrainingPlanner
         ModelStart start
     )
     {
-        CheckTrainer(config, columns, reading);
+        config.Family.CheckSettings(config, columns, reading);
         if (GraphPlanner.Plan(config, columns, start) is not var (model, reused, notes))
             return null;
 
@@ -349,84 +329,12 @@ public static class TrainingPlanner
             Refits = config.Refit is true,
             SecondFit = config.SecondFit,
             TreeShapes = config.TreeShapes,
-            Update = config.IsUpdate ? UpdateDefaults.Plan(config, model) : null,
+            Update = config.IsUpdate ? config.Family.PlanUpdate(config, model) : null,
             HalfLife = config.HalfLife,
             Continuation = start is null
                 ? null
                 : StartRules.Continue(config, model, start, reading),
         };
-    }
-
-    private static void CheckTrainer(
-        TrainingConfig config,
-        PlannedColumns columns,
-        PlanReading reading
-    )
-    {
-        var trainer = config.Trainer;
-        if (config.ModelType is ModelType.Trees)
-        {
-            if (
-                config.Trees.EarlyStoppingRounds is not null
-                && config.CrossValidation is null
-                && columns.ValidationRows == 0
-            )
-                reading.ReportKey(
-                    "trees",
-                    "early_stopping_rounds",
-                    $"{columns.Dataset} has no validation rows for early stopping; import the dataset with a validation fraction, add cross_validation, or remove this setting."
-                );
-            return;
-        }
-        if (trainer.Optimizer.Kind is OptimizerKind.Newton)
-        {
-            if (config.Workers is not null || config.Online is not null)
-                reading.ReportKey(
-                    "",
-                    config.Online is null ? "workers" : "online",
-                    "this setting cannot be combined with the newton optimizer, which fits all rows at once on one slot; remove the setting, or use adam."
-                );
-            if (
-                !(
-                    config.IsUpdate
-                        ? AutomaticSettings.HasLinearScores(config)
-                        : AutomaticSettings.IsLinear(config)
-                )
-            )
-                reading.ReportKey(
-                    "trainer.optimizer",
-                    "type",
-                    "the newton optimizer supports only linear and logistic models; use adam. A supported model has passthrough or one_hot inputs, no hidden layers, and a mean_squared, poisson, tweedie or cross-entropy loss."
-                );
-            return;
-        }
-        if (config.Online is not null)
-            return;
-        var steps = TrainingSteps.Total(trainer, columns.TrainRows);
-        if (steps == 0)
-        {
-            reading.ReportKey(
-                "trainer",
-                "batch_size",
-                $"{columns.Dataset} has only {columns.TrainRows} training row; set batch_size: 1 to train on it."
-            );
-        }
-        else if (trainer.Schedule.WarmupSteps >= steps && trainer.Schedule.WarmupSteps > 0)
-        {
-            reading.ReportKey(
-                "trainer.schedule",
-                "warmup_steps",
-                $"expected fewer than {steps:N0} warm-up steps, got {trainer.Schedule.WarmupSteps:N0}. Training on {columns.TrainRows:N0} rows takes only {steps:N0} steps, so the learning rate would never reach its peak."
-            );
-        }
-        if (trainer.EarlyStopping is not null && columns.ValidationRows == 0)
-        {
-            reading.ReportKey(
-                "trainer",
-                "early_stopping",
-                $"{columns.Dataset} has no validation rows for early stopping; import the dataset with a validation fraction, or remove early_stopping."
-            );
-        }
     }
 
     private static void CheckModel(ModelPlan model, TrainingConfig config, PlanReading reading)

@@ -32,5 +32,5 @@ public sealed record PromotionConfig
 
     /// <summary>Checks whether a training configuration has turned the comparison off.</summary>
     public static bool SkipsComparison(string yaml) =>
-        TrainingConfigParser.TryParse(yaml, out var config, out _) && config.Promotion?.If is "any";
+        StoredConfigs.Find(yaml)?.Promotion?.If is "any";
 }

@@ -11,6 +11,7 @@ using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Configuration.Times;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Tasks;
@@ -84,6 +85,9 @@ public sealed record TrainingConfig : IUsesResources
         "The model type: a neural network (linear if it has no hidden layers), boosted trees, or an ensemble that averages several models. With 'auto', a run gets trees, or a linear model if that predicts a sample of the rows better by using their free text."
     )]
     public ModelType ModelType { get; init; }
+
+    /// <summary>The family that the keys select. The defaults may still turn a network into a linear model.</summary>
+    public ModelFamily Family => ModelFamily.Of(this);
 
     /// <summary>Whether the submission has yet to replace <c>model_type: auto</c>. Until then, the configuration counts as one of trees.</summary>
     public bool ChoosesModelType { get; init; }
@@ -376,9 +380,7 @@ public sealed record TrainingConfig : IUsesResources
             : Accelerators.Cpu;
 
     /// <summary>Returns whether the model, or a member of its ensemble, is a network.</summary>
-    public bool HasNetwork() =>
-        ModelType is ModelType.Network
-        || Members.Any(member => member.ModelType is ModelType.Network);
+    public bool HasNetwork() => Family.HasNetwork(this);
 
     /// <summary>Returns whether frozen encoders alone justify a GPU slot. Trees would keep it idle for long, so they must ask for it.</summary>
     public bool PrefersGpuForEncoders() => HasNetwork() || Compute.Accelerator == Accelerators.Cuda;

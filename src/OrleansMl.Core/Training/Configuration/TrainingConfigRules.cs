@@ -2,7 +2,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
 

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Increments;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
@@ -10,6 +11,8 @@ namespace OrleansMl.Core.Training.Configuration;
 /// <param name="Name">The run's display name.</param>
 public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Trainer)
 {
+    public ModelFamily Family => ModelFamily.Of(this);
+
     public CheckpointConfig Checkpoints { get; init; } = new();
 
     /// <summary>Online learning settings; null to train on the dataset's rows.</summary>
@@ -55,7 +58,9 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     public bool LearnsOpenRows =>
         Members.Count > 0
             ? Members.Any(member => member.Plan.LearnsOpenRows)
-            : Update is { HasOpenRows: true } && Model.Heads[0].Task is null && !NeedsTorch();
+            : Update is { HasOpenRows: true }
+                && Model.Heads[0].Task is null
+                && Family.Traits.HasCorrection;
 
     /// <summary>The number of newer rows that halves a row's weight; null if all rows count equally.</summary>
     public int? HalfLife { get; init; }
@@ -76,10 +81,11 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     public EncoderFile FileOf(FrozenEncoder encoder) =>
         Encoders.First(file => file.Encoder.Onnx.Hex == encoder.Hash);
 
-    /// <summary>Returns whether the model itself trains with LibTorch, which can use a GPU. Its ensemble members do not count.</summary>
-    public bool NeedsTorch() =>
-        Model.IsKernel()
-        || (Model.Trees is null && Trainer.Optimizer.Kind is not OptimizerKind.Newton);
+    /// <summary>The models that it trains: its members, or itself.</summary>
+    public IReadOnlyList<MemberPlan> GetModels() => Members.Count > 0 ? Members : [new(1, this)];
+
+    /// <summary>Returns whether any of its models trains with LibTorch, which can use a GPU.</summary>
+    public bool NeedsTorch() => GetModels().Any(model => model.Plan.Family.Traits.NeedsTorch);
 
     /// <summary>Returns whether validation rows decide how long the model trains.</summary>
     public bool StopsEarly() =>

@@ -23,8 +23,6 @@ public sealed class FitChecks(
     private const double MinUpdateRatio = 7e-4;
     private const int MaxOutputs = 4;
 
-    private bool IsTrees => plan.Model.Trees is not null && plan.Members.Count == 0;
-
     /// <summary>Returns the findings, with causes before their symptoms.</summary>
     /// <param name="evaluations">The model's scores.</param>
     /// <param name="hasNetworkFault">Whether <see cref="NetworkChecks"/> already explains a poor fit.</param>
@@ -86,7 +84,7 @@ public sealed class FitChecks(
     private TrainingFinding? FindUnderfitting(OutputFit fit, Lazy<ProbeRows> rows)
     {
         // Every tree closes only this fraction of the remaining gap, however good its splits are.
-        if (IsTrees && plan is { Continuation: null, Model.Trees: { } trees })
+        if (plan is { Members: [], Continuation: null, Model.Trees: { } trees })
         {
             var reach = 1 - Math.Pow(1 - trees.LearningRate, trees.NumIterations);
             if (reach < 0.5 && fit.RelativeLoss(fit.Train) > 0.5)
@@ -117,17 +115,12 @@ public sealed class FitChecks(
 
     private TrainingFinding Underfitting(OutputFit fit, string measurement)
     {
-        var advice =
-            "Add hidden layers or widen them, reduce dropout and regularization, train longer, or try model_type: trees.";
-        if (IsTrees)
-            advice =
-                "Raise trees.num_iterations, trees.learning_rate or trees.num_leaves. Alternatively, lower trees.min_data_in_leaf and the L1 and L2 penalties.";
-        else if (plan.Members.Count == 0 && plan.Model.IsKernel())
-            advice =
-                "Lower trainer.optimizer.penalty or combiner.length_scale, or raise combiner.centers.";
-        else if (IsStillFalling())
-            advice =
-                "The loss was still falling: raise trainer.epochs, trainer.max_steps or the learning rate. If that does not help, use a larger model.";
+        var advice = plan.Family.Advice.Underfitting
+            ?? (
+                IsStillFalling()
+                    ? "The loss was still falling: raise trainer.epochs, trainer.max_steps or the learning rate. If that does not help, use a larger model."
+                    : "Add hidden layers or widen them, reduce dropout and regularization, train longer, or try model_type: trees."
+            );
 
         return new TrainingFinding
         {
@@ -202,9 +195,7 @@ public sealed class FitChecks(
         if (measurement is null)
             return null;
 
-        var remedy = IsTrees
-            ? "Set trees.early_stopping_rounds, lower trees.num_leaves or raise trees.min_data_in_leaf."
-            : "Set trainer.early_stopping, add dropout or weight decay, or use a smaller model.";
+        var remedy = plan.Family.Advice.Overfitting;
         return new TrainingFinding
         {
             Code = TrainingFindingCodes.Overfitting,

@@ -3,7 +3,6 @@ using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.FineTuning;
@@ -25,12 +24,7 @@ internal static class EncoderTuning
         if (!config.Inputs.Any(input => IsNeeded(config, input)))
             return;
 
-        var key =
-            config.ModelType is not ModelType.Network ? "model_type"
-            : config.Combiner.Kind is CombinerKind.Kernel ? "combiner"
-            : config.Trainer.Optimizer.Kind is OptimizerKind.Newton ? "trainer.optimizer"
-            : null;
-        if (key is not null)
+        if (config.Family.SelectingKey is { } key)
             reading.ReportKey(
                 key,
                 "an encoder with 'trainable', 'lora' or augmentation needs a single network that is trained by gradient descent; remove this setting, or use a frozen encoder."

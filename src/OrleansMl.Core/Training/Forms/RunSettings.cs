@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Forms;
@@ -36,7 +36,7 @@ public sealed record RunSettings(
     ];
 
     /// <summary>The kind of model, in words.</summary>
-    public string Family => ModelFamily.Of(Config);
+    public string Family => FamilyNames.Of(Config);
 
     /// <summary>Returns a run's settings; null if its configuration cannot be parsed.</summary>
     /// <param name="spec">The run.</param>
@@ -44,7 +44,7 @@ public sealed record RunSettings(
     public static RunSettings? Of(TrainingRunSpec spec, DatasetManifest? dataset)
     {
         ArgumentNullException.ThrowIfNull(spec);
-        if (!TrainingConfigParser.TryParse(spec.Config, out var written, out _))
+        if (StoredConfigs.Find(spec.Config) is not { } written)
             return null;
 
         written = written with
@@ -66,7 +66,14 @@ public sealed record RunSettings(
             .ToHashSet();
         var defaults =
             completed is not null || (isKnown && config.ModelType is ModelType.Trees)
-                ? DefaultsOf(config)
+                ? config
+                    .Family.ListSettings(config)
+                    .Select(setting =>
+                        (
+                            setting.Key,
+                            Value: Convert.ToString(setting.Value, CultureInfo.InvariantCulture)!
+                        )
+                    )
                 : [];
         return new RunSettings(
             config,
@@ -140,54 +147,4 @@ public sealed record RunSettings(
                 list.Items.SelectMany((item, index) => Flatten($"{path}[{index}]", item)),
             _ => [(path, DocumentWriter.Flow(node))],
         };
-
-    private static List<(string Key, string Value)> DefaultsOf(TrainingConfig config)
-    {
-        var trees = config.Trees;
-        var trainer = config.Trainer;
-        return config.ModelType switch
-        {
-            ModelType.Ensemble => [],
-            // Omitted tree settings come from the start version, not from the defaults.
-            ModelType.Trees when config.StartFrom is not null =>
-            [
-                ("trainer.seed", Text(trainer.Seed)),
-            ],
-            ModelType.Trees when TreeDefaults.AppliesTo(config) =>
-            [
-                ("trees", "chosen by validation"),
-                ("trainer.seed", Text(trainer.Seed)),
-            ],
-            ModelType.Trees =>
-            [
-                ("trees.num_iterations", Text(trees.NumIterations)),
-                ("trees.learning_rate", Text(trees.LearningRate)),
-                ("trees.num_leaves", Text(trees.NumLeaves)),
-                ("trees.min_data_in_leaf", Text(trees.MinDataInLeaf)),
-                ("trees.feature_fraction", Text(trees.FeatureFraction)),
-                ("trees.bagging_fraction", Text(trees.BaggingFraction)),
-                ("trees.lambda_l2", Text(trees.LambdaL2)),
-                ("trainer.seed", Text(trainer.Seed)),
-            ],
-            _ when trainer.Optimizer.Kind is OptimizerKind.Newton =>
-            [
-                (
-                    "trainer.optimizer.penalty",
-                    TextDefaults.HasVocabulary(config)
-                        ? "cross-validated"
-                        : Text(trainer.Optimizer.Penalty)
-                ),
-            ],
-            _ =>
-            [
-                ("trainer.optimizer.type", $"{trainer.Optimizer.Kind}".ToLowerInvariant()),
-                ("trainer.optimizer.learning_rate", Text(trainer.Optimizer.LearningRate)),
-                ("trainer.batch_size", Text(trainer.BatchSize)),
-                ("trainer.seed", Text(trainer.Seed)),
-            ],
-        };
-
-        static string Text(IFormattable value) =>
-            value.ToString(null, CultureInfo.InvariantCulture);
-    }
 }

@@ -4,6 +4,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -36,7 +37,8 @@ internal static class RefitRules
             return (config with { Refit = second is SecondFit.AllRows, SecondFit = second }, []);
 
         var isDefault =
-            config is { Refit: null, Rows: TrainingRowScope.New } && !TakesSteps(config);
+            config is { Refit: null, Rows: TrainingRowScope.New }
+            && !SolverDefaults.TakesSteps(config);
         if (
             isDefault
             && obstacle is null
@@ -94,22 +96,10 @@ internal static class RefitRules
         };
     }
 
-    /// <summary>Returns whether an update solves its model instead of taking gradient steps.</summary>
-    public static bool IsSolved(TrainingConfig config, ModelStart start) =>
-        config is { IsUpdate: true, ModelType: ModelType.Network }
-        && (
-            config.Combiner.Kind is CombinerKind.Kernel
-            || (
-                !TakesSteps(config)
-                && AutomaticSettings.HasLinearScores(config)
-                && LinearStarts.IsLinear(start.Plan)
-            )
-        );
-
     /// <summary>Reports a <c>half_life</c> for a model that ignores row weights.</summary>
     public static void CheckHalfLife(TrainingConfig config, TrainingPlan plan, PlanReading reading)
     {
-        if (config.HalfLife is not null && plan.Members.Count == 0 && plan.NeedsTorch())
+        if (config.HalfLife is not null && !plan.Family.Traits.SupportsRowWeights)
             reading.ReportKey(
                 "",
                 "half_life",
@@ -124,14 +114,14 @@ internal static class RefitRules
             config is not { Refit: null, Rows: TrainingRowScope.All }
             || !TreeDefaults.AppliesTo(config)
             || config.EncoderReferences.Any()
-            || AutomaticSettings.RowsOf(dataset, Train) == 0
-            || AutomaticSettings.RowsOf(dataset, "test") == 0
+            || DatasetSizes.RowsOf(dataset, Train) == 0
+            || DatasetSizes.RowsOf(dataset, "test") == 0
         )
             return SecondFit.None;
         if (dataset.Splits.Kind is not SplitKind.Given)
             return SecondFit.AllRows;
 
-        return AutomaticSettings.RowsOf(dataset, "validation") > 0
+        return DatasetSizes.RowsOf(dataset, "validation") > 0
             ? SecondFit.Validation
             : SecondFit.None;
     }
@@ -150,10 +140,6 @@ internal static class RefitRules
             rule.Contains(MetricNames.Forgetting, StringComparison.Ordinal)
         )
             is true;
-
-    private static bool TakesSteps(TrainingConfig config) =>
-        config.Trainer.Optimizer.Kind is not OptimizerKind.Newton
-        && AutomaticSettings.StepKeys.Append("start_from.rates").Any(config.HasKey);
 
     private static void RequireNoUpdateKeys(
         TrainingConfig config,

@@ -28,17 +28,9 @@ public static class UpdateDefaults
     internal static IReadOnlyList<string> OwnKeys { get; } =
     ["num_iterations", "learning_rate", "lambda_l2"];
 
-    /// <summary>Plans an update. Settings in the configuration apply to all of its trees.</summary>
-    internal static UpdatePlan Plan(TrainingConfig config, ModelPlan model)
+    /// <summary>Adds the settings of its trees to an update. Those in the configuration apply to all of them.</summary>
+    internal static UpdatePlan AddTrees(UpdatePlan plan, TrainingConfig config, ModelPlan model)
     {
-        var plan = new UpdatePlan
-        {
-            Replay = config.Replay,
-            HasOpenRows = config.OpenRows is not null,
-        };
-        if (config.ModelType is not ModelType.Trees)
-            return plan;
-
         var trees = config.Trees;
         var defaults = new TreesConfig();
 

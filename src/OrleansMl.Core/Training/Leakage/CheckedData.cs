@@ -66,9 +66,8 @@ internal sealed class CheckedData
 
         Group = Find(plan.CrossValidation?.Group ?? job.Dataset.Splits.Group);
         SplitTime = Find(plan.CrossValidation?.Time ?? job.Dataset.Splits.Time);
-        RowTime = TrainingConfigParser.TryParse(job.Config, out var config, out _)
-            ? Find(config.Time) ?? SplitTime
-            : SplitTime;
+        var config = StoredConfigs.Find(job.Config);
+        RowTime = Find(config?.Time) ?? SplitTime;
         KnownAt = config?.Outcomes?.KnownAt;
         TrustsSplit = config is { TrustSplit: true };
 

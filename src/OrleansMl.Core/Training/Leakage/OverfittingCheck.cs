@@ -121,9 +121,7 @@ internal static class OverfittingCheck
         if (!(trainSkill - upperBound >= MinGap && upperBound < MaxRetained * trainSkill))
             return null;
 
-        var fix = model.Trees is null
-            ? "Use a smaller model, stronger regularization or early stopping"
-            : "Lower trees.num_leaves or trees.num_iterations, raise trees.min_data_in_leaf or set trees.early_stopping_rounds";
+        var fix = model.Family.Advice.GeneralizationGap;
         var finding =
             $"The model overfits '{head.Column}': {metric} is {trainScore:0.###} on the training rows and {score:0.###} on the {heldOut.Examples:N0} {heldOut.Split} rows.";
         return new TrainingWarning

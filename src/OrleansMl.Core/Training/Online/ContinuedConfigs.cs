@@ -32,7 +32,7 @@ internal static class ContinuedConfigs
         if ((submitted.Find("start_from") as MappingNode)?.Find("rates") is { } rates)
             own = Put(own, "start_from.rates", rates);
 
-        if (version.Lineage.Config is { } yaml && TrainingConfigParser.TryParse(yaml, out _, out _))
+        if (TrainedVersion.Of(version).Config is { Source: var yaml })
         {
             yield return Merge(own, Read(yaml), [.. InputKeys, "output_features"]);
             yield return Merge(own, Read(yaml), InputKeys);

@@ -1,6 +1,6 @@
 using System.Globalization;
-using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Families;
 
 namespace OrleansMl.Core.Training.Pretrained;
 
@@ -20,7 +20,7 @@ internal static class LinearProbeDefaults
         var isProbe =
             config.EncoderReferences.Any()
             && !config.TrainsEncoders
-            && AutomaticSettings.IsLinear(config);
+            && SolverDefaults.IsLinear(config);
         if (
             !isProbe
             || rows == 0

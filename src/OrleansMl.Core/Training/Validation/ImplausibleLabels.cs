@@ -4,7 +4,6 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Training.Configuration;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Training.Validation;
@@ -38,9 +37,7 @@ public sealed record ImplausibleLabels(string Column, LabelRange Range, long Row
 
     /// <summary>Returns whether a version was trained with such labels on purpose, so that its scores count them too.</summary>
     public static bool AreKeptBy(ModelVersionSnapshot version) =>
-        version is { Lineage.Config: { } yaml }
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
-        && config.Outcomes is { KeepImplausible: true };
+        TrainedVersion.Of(version).Config?.Outcomes is { KeepImplausible: true };
 
     /// <summary>Finds those of a table. It blocks, and reads only the columns whose statistics leave a doubt.</summary>
     /// <param name="targets">The target columns of regressions.</param>

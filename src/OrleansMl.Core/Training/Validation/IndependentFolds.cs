@@ -32,7 +32,7 @@ public static class IndependentFolds
         // An update is scored on the newest rows, and continuous training on live outcomes.
         var dataset = job.Dataset;
         if (
-            job.ParseConfig()
+            job.GetConfig()
                 is not {
                     HasCurrentDefaults: true,
                     Rows: TrainingRowScope.All,

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
 
@@ -50,7 +49,7 @@ public static class ModelHistories
                 .. versions.Select(version =>
                 {
                     var judged = FindEvaluation(version);
-                    var isOnline = IsOnline(version.Lineage);
+                    var isOnline = TrainedVersion.Of(version).IsOnline;
                     return new ModelHistoryVersion
                     {
                         Version = version.Id.Version,
@@ -110,11 +109,6 @@ public static class ModelHistories
     // Parts are numbered by the versions of the source, not by those of the rows joined with features.
     internal static DatasetVersionId? SourceOf(ModelVersionSnapshot version) =>
         version.Lineage.Data?.Source ?? version.Lineage.Dataset;
-
-    internal static bool IsOnline(ModelLineage lineage) =>
-        lineage.Config is { } yaml
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
-        && config.Online is not null;
 
     private static Evaluation? FindEvaluation(ModelVersionSnapshot version) =>
         EvaluationSplits

@@ -43,6 +43,6 @@ internal static class ReplayDefaults
     public static long NewTrainingRows(DatasetManifest dataset, ModelStart start) =>
         (long)(
             start.NewRowsOf(dataset)
-            * ((double)AutomaticSettings.RowsOf(dataset, "train") / Math.Max(1, dataset.Rows))
+            * ((double)DatasetSizes.RowsOf(dataset, "train") / Math.Max(1, dataset.Rows))
         );
 }

@@ -2,8 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Kinds;
-using OrleansMl.Core.Training.Increments;
+using OrleansMl.Core.Training.Families;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
@@ -53,12 +52,6 @@ internal static class StartRules
                 "start_from",
                 $"{start.Version} is an ensemble, which can only be updated as a whole. Add 'rows: new', and remove model_type and the model's settings. To get a single model from a hyperparameter search, set 'ensemble: 1'."
             );
-        else if (start.Plan.IsKernel() && !(config.IsUpdate && config.HasKernel))
-            reading.ReportKey(
-                "",
-                "start_from",
-                $"{start.Version} is a kernel model, which cannot be fine-tuned; remove start_from to train it again on all rows."
-            );
         else if (
             start.Plan.Heads is [{ Task: { } task }]
             && !(task.Descriptor.HasOwnUpdates && task.Descriptor == config.Task)
@@ -68,19 +61,11 @@ internal static class StartRules
                 "start_from",
                 $"{start.Version} has the type {task.Descriptor.Key}, which cannot be fine-tuned; remove start_from."
             );
-        else if (config.ModelType is ModelType.Trees != start.Plan.Trees is not null)
-            reading.ReportKey(
-                "",
-                "start_from",
-                start.Plan.Trees is null
-                        ? $"{start.Version} is a neural network, so it cannot warm-start boosted trees; choose another version, or change model_type."
-                    : config.Online is not null
-                        ? $"{start.Version} is a boosted tree model, and trees cannot learn online. Train a linear model or a network first. In C#, train with Kind = ModelKind.Linear."
-                    : $"{start.Version} is a boosted tree model; set 'model_type: trees' to fine-tune it. The model type is not inherited, and defaults to a neural network."
-            );
+        else if (start.Plan.Family.FindStartObstacle(config, start) is { } obstacle)
+            reading.ReportKey("", "start_from", obstacle);
         if (
             config.Trainer.Optimizer.Kind is OptimizerKind.Newton
-            && !RefitRules.IsSolved(config, start)
+            && !SolverDefaults.SolvesUpdate(config, start)
         )
             reading.ReportKey(
                 "trainer.optimizer",
@@ -152,7 +137,7 @@ internal static class StartRules
             );
     }
 
-    /// <summary>Plans how the network is fine-tuned from the base version.</summary>
+    /// <summary>Plans how the model continues from the base version.</summary>
     public static Continuation? Continue(
         TrainingConfig config,
         ModelPlan model,
@@ -162,21 +147,28 @@ internal static class StartRules
     {
         if (config.StartFrom is not { } from)
             return null;
-        var weights = WeightTransfer.Of(model, start.Plan, from.Take);
-        if (model.Trees is not null)
-            return CheckTrees(model, start, weights, reading)
-                ? new Continuation(start, weights, new LearningRateMultipliers(from))
-                {
-                    Since = SinceOf(config, start),
-                    Replay = config.Replay ?? 0,
-                }
-                : null;
-        // A kernel model consists of its training rows, so an update fits it again.
-        if (model.IsKernel())
-            return new Continuation(start, weights, new LearningRateMultipliers(from))
-            {
-                Since = SinceOf(config, start),
-            };
+
+        var continuation = new Continuation(
+            start,
+            WeightTransfer.Of(model, start.Plan, from.Take),
+            new LearningRateMultipliers(from)
+        )
+        {
+            Since = config.Rows is TrainingRowScope.New ? start.Dataset?.Version : null,
+        };
+        return model.Family.PlanContinuation(continuation, config, model, reading);
+    }
+
+    /// <summary>Checks which of a network's weights are taken over and trained; returns null if none can be.</summary>
+    public static Continuation? ContinueNetwork(
+        Continuation continuation,
+        TrainingConfig config,
+        ModelPlan model,
+        PlanReading reading
+    )
+    {
+        var (start, weights, _) = continuation;
+        var from = config.StartFrom!;
         if (weights.Parameters.Count == 0 && model.Graph is null)
             return reading.Reject<Continuation>(
                 "",
@@ -210,62 +202,17 @@ internal static class StartRules
                 config.Consolidation > 0 ? "consolidation" : "distillation",
                 $"this setting keeps the new model's predictions close to those of {start.Version}, but the two models have no output in common. Use the same output name as in the earlier model, or remove the setting."
             );
-        return new Continuation(start, weights, rates)
+        return continuation with
         {
-            Since = SinceOf(config, start),
+            Rates = rates,
             Replay = config.Replay ?? 0,
             Consolidation = config.Consolidation,
             Distillation = config.Distillation,
         };
     }
 
-    /// <summary>Reports what existing trees, whose splits a warm start never changes, can't do.</summary>
-    private static bool CheckTrees(
-        ModelPlan model,
-        ModelStart start,
-        WeightTransfer weights,
-        PlanReading reading
-    )
-    {
-        var lacking = start
-            .Plan.Inputs.Where(input => !weights.Inputs.Contains(input.Name))
-            .ToList();
-        var changed = FeatureMatching.FindTypeChanges(model, start, weights);
-        var changes = changed.Count == 0 ? "" : $" (changed: {string.Join(", ", changed.Values)})";
-        if (lacking.Count > 0)
-            Report(
-                $"the trees of {start.Version} also need the columns {Names(lacking.Select(input => input.Column))}. In this configuration, those inputs are missing or have a different type{changes}. Add them with their original types, or remove start_from."
-            );
-
-        foreach (var head in model.Heads.Where(head => !weights.Heads.Contains(head.Name)))
-        {
-            if (start.Head(head.Name) is { } earlier && earlier.Type == head.Type)
-                Report(
-                    $"the trees of {start.Version} predict the classes {Names(earlier.Classes)} for '{head.Name}', but that output now has the classes {Names(head.Classes)}. Use the original classes in their original order, or remove start_from."
-                );
-        }
-
-        foreach (var input in model.Inputs)
-        {
-            var direction = model.Trees!.DirectionOf(input.Name, input.Column);
-            if (
-                direction != 0
-                && start.Input(input.Name) is { } earlier
-                && start.Plan.Trees!.DirectionOf(earlier.Name, earlier.Column) != direction
-            )
-                Report(
-                    $"the trees of {start.Version} were trained without this monotone constraint on '{input.Column}', so a model that builds on them would not be monotone; remove the constraint, or remove start_from."
-                );
-        }
-        return !reading.Failed;
-
-        void Report(string message) => reading.ReportKey("", "start_from", message);
-    }
-
-    private static int? SinceOf(TrainingConfig config, ModelStart start) =>
-        config.Rows is TrainingRowScope.New ? start.Dataset?.Version : null;
-
-    private static string Names(IEnumerable<string> names) =>
+    /// <summary>Quotes the first ten names, for a message.</summary>
+    public static string Names(IEnumerable<string> names) =>
         string.Join(", ", names.Take(10).Select(name => $"'{name}'"));
 
     private static bool AppliesToEncoders(string key) =>

@@ -23,20 +23,23 @@ public static class Trainabilities
     public static Trainability Of(ModelPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        if (plan.IsKernel())
-            return None("it is a kernel model, which can only be updated with 'rows: new'");
         if (plan.Heads is [{ Task: { } task }])
             return None(
                 task.Descriptor.HasOwnUpdates
                     ? $"a model of type {task.Descriptor.Key} can only be updated with 'rows: new'"
                     : $"a model of type {task.Descriptor.Key} is always trained from scratch"
             );
-        if (plan.Trees is null && LogLinks.AreIn(plan))
+
+        return plan.Family.DescribeTrainability(plan);
+    }
+
+    /// <summary>Describes a configured network, which may be a linear model.</summary>
+    internal static Trainability OfNetwork(ModelPlan plan)
+    {
+        if (LogLinks.AreIn(plan))
             return None(
                 "it is a linear model with a Poisson or Tweedie loss, which can only be updated with 'rows: new'"
             );
-        if (plan.Trees is not null)
-            return new Trainability { IsTrainable = true, Kind = "trees" };
 
         var parameters = ParameterNames.Of(plan).Where(parameter => parameter.Trained).ToList();
         var groups = LearningRateMultipliers

@@ -18,9 +18,8 @@ internal static class UnplannedVersions
 
     /// <summary>Reconstructs a version's network from its configuration and its training dataset.</summary>
     /// <exception cref="InvalidInputException">They do not fit each other.</exception>
-    public static ModelPlan Plan(string yaml, DatasetManifest dataset)
+    public static ModelPlan Plan(TrainingConfig config, DatasetManifest dataset)
     {
-        var config = TrainingConfigParser.Parse(yaml);
         var places = config.Places.ToDictionary();
 
         // Without these keys, a linear model would be solved, and get other encoders than its weights have.

@@ -189,7 +189,7 @@ internal sealed class FrozenEmbeddings(
     {
         // Trees need no scaling, and a warm start keeps the one that its weights were trained with.
         var inputs = plan.Model.Inputs.Select(input =>
-            plan.Model.Trees is null
+            !plan.Model.Family.Traits.IsScaleInvariant
             && plan.Continuation?.Weights.Inputs.Contains(input.Name) is not true
             && _columns.TryGetValue(input.Name, out var column)
                 ? input with

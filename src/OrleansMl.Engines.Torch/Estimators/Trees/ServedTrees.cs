@@ -19,7 +19,7 @@ internal sealed class ServedTrees : IDisposable
         TrainingPlan plan,
         TrainingTables tables,
         FittedTrees first,
-        NetworkTrainer trainer
+        ModelFitter trainer
     )
     {
         _kind = plan.SecondFit;

@@ -3,6 +3,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
@@ -30,7 +31,7 @@ internal static class TreeSizing
     private const double ClearEvidence = 10;
 
     /// <summary>Returns the plan with one shape and its rounds; the same plan if it has no shapes to compare, or too few rows.</summary>
-    public static TrainingPlan Choose(TrainingPlan plan, SplitTable rows, NetworkTrainer trainer)
+    public static TrainingPlan Choose(TrainingPlan plan, SplitTable rows, ModelFitter trainer)
     {
         if (plan.TreeShapes.Count == 0 || rows.Rows < 2 * (Folds + 1))
             return plan with { TreeShapes = [] };

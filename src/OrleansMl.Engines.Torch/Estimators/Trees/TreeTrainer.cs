@@ -1,4 +1,3 @@
-using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Trees;
@@ -8,7 +7,12 @@ using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
-/// <summary>Trains each output's trees in turn.</summary>
+/// <summary>Trains gradient-boosted trees with LightGBM, one output after another.</summary>
+/// <remarks>
+/// The features are target-encoded where needed and binned into histograms. Boosting starts from the best constant score, or from the scores of
+/// earlier trees, and each round adds a tree per class that is fitted to the gradients of the loss. This class drives LightGBM one round at a
+/// time, so that it can score the validation rows for early stopping, report curves, and stop for a checkpoint between any two rounds.
+/// </remarks>
 /// <param name="state">The progress of an earlier attempt.</param>
 /// <param name="start">The base version's trees by output; null to train from scratch.</param>
 internal sealed class TreeTrainer(
@@ -75,7 +79,7 @@ internal sealed class TreeTrainer(
             plan.Model,
             plan.Trainer,
             threads,
-            NetworkTrainer.IsSmall(rows)
+            ModelFitter.IsSmall(rows)
         );
         var means = CompleteColumns.MeansOf(plan.Model, rows);
         var boosters = new List<Booster>();

@@ -9,8 +9,13 @@ namespace OrleansMl.Engines.Torch.Increments.Rows;
 
 /// <summary>Reads single blocks of a job's dataset, so that an update's cost does not grow with the old rows.</summary>
 /// <param name="since">The dataset version after which rows are new; null if all are.</param>
-/// <param name="pulse">Called for each batch; may throw to stop.</param>
-internal sealed class BlockReader(IDatasetReader reader, TrainingJob job, int? since, Action pulse)
+/// <param name="heartbeat">Called for each batch; may throw to stop.</param>
+internal sealed class BlockReader(
+    IDatasetReader reader,
+    TrainingJob job,
+    int? since,
+    Action heartbeat
+)
 {
     private readonly RunIndex _runs = new(job.Dataset.Shards);
     private readonly Dictionary<string, int> _classCodes = new(StringComparer.Ordinal);
@@ -78,7 +83,7 @@ internal sealed class BlockReader(IDatasetReader reader, TrainingJob job, int? s
             )
         )
         {
-            pulse();
+            heartbeat();
             yield return (block.Position - block.Skip + first, batch);
         }
     }

@@ -10,8 +10,8 @@ using OrleansMl.Updates.Values;
 namespace OrleansMl.Engines.Torch.Increments.Rows;
 
 /// <summary>Reads the open rows of an update as if they followed the rows of its dataset.</summary>
-/// <param name="pulse">Called for each batch; may throw to stop.</param>
-internal sealed class OpenRowReader(IDatasetReader reader, TrainingJob job, Action pulse)
+/// <param name="heartbeat">Called for each batch; may throw to stop.</param>
+internal sealed class OpenRowReader(IDatasetReader reader, TrainingJob job, Action heartbeat)
 {
     /// <summary>Older open rows would hardly weigh in a correction.</summary>
     private const int MaxRows = 200_000;
@@ -69,7 +69,7 @@ internal sealed class OpenRowReader(IDatasetReader reader, TrainingJob job, Acti
         var first = job.Dataset.Rows;
         foreach (var batch in paths.SelectMany(path => reader.ReadShard(path, open.Schema, stored)))
         {
-            pulse();
+            heartbeat();
             var cells = columns.Select(name =>
                 stored.FindIndex(each => each == name) is >= 0 and var index
                     ? batch.Columns[index]

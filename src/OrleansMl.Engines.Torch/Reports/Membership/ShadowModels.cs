@@ -1,7 +1,6 @@
 using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Training;
 
@@ -13,7 +12,7 @@ internal static class ShadowModels
     public static ShadowResult Run(AnalysisContext context, ShadowRequest request)
     {
         var training = context.PlanTraining(request.Rows);
-        var members = training.Members.Count > 0 ? training.Members : [new MemberPlan(1, training)];
+        var members = training.GetModels();
         List<SplitTable> tables =
         [
             .. members.Select(member => context.Encode(request.Rows, member.Plan.Model)),
@@ -49,10 +48,7 @@ internal static class ShadowModels
     {
         context.Heartbeat();
         int[] shared = [.. Enumerable.Range(trained.Length, table.Rows - trained.Length)];
-        var stopsEarly = plan.Model.Trees is { } trees
-            ? trees.EarlyStoppingRounds is not null
-            : plan.Trainer.EarlyStopping is not null;
-        var heldOut = stopsEarly
+        var heldOut = plan.StopsEarly()
             ? Math.Min(shared.Length, (shared.Length + (trained.Length / 2)) / 10)
             : 0;
         var candidates = Enumerable.Range(0, trained.Length).Where(row => trained[row]);

@@ -5,6 +5,12 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Solvers.KernelRidge;
 
 /// <summary>A solved kernel ridge regression. Its tensors belong to the caller's dispose scope.</summary>
+/// <remarks>
+/// A prediction is a weighted sum of Matérn similarities to some training rows, the centers, in the metric of <see cref="KernelMetric"/>. If
+/// every row is a center, the weights solve (K + λI)w = y by a Cholesky factorization. Otherwise the Nyström approximation restricts the model
+/// to a sample of centers, and accumulates its normal equations in one pass over the rows. The same factorization gives each row's leverage,
+/// and with it the leave-one-out score in closed form, so calibration needs no held-out rows.
+/// </remarks>
 /// <param name="Projection">Inputs × inputs.</param>
 /// <param name="Centers">Projected rows; fewer than the layer's if the table has fewer rows.</param>
 /// <param name="Weights">Centers × outputs, for the centered targets.</param>
@@ -34,7 +40,7 @@ internal sealed record KernelFit(
         KernelRows rows,
         int[] calibration,
         double penalty,
-        Action pulse
+        Action heartbeat
     )
     {
         penalty = Math.Max(penalty, MinPenalty);
@@ -43,10 +49,10 @@ internal sealed record KernelFit(
         var centered = targets - mean;
 
         var (sample, sampleTargets) = rows.Sample(KernelMetric.SampleRows);
-        var projection = KernelMetric.Fit(layer, sample, sampleTargets - mean, penalty, pulse);
+        var projection = KernelMetric.Fit(layer, sample, sampleTargets - mean, penalty, heartbeat);
         var centers = features.mm(projection).@float().@double();
         var gram = MaternKernel.Of(centers, centers);
-        pulse();
+        heartbeat();
 
         var (scored, labels) = rows.Read(calibration);
         var (weights, leaveOneOut) = rows.Count <= layer.Centers ? Exactly() : Approximately();
@@ -75,7 +81,7 @@ internal sealed record KernelFit(
                 var similarities = MaternKernel.Of(x.mm(projection), centers);
                 AddLowerProduct(normal, similarities);
                 moments.addmm_(similarities.t(), y - mean, beta: 1, alpha: 1);
-                pulse();
+                heartbeat();
             }
 
             var factor = torch.linalg.cholesky(normal);

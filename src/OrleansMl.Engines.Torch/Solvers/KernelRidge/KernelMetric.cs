@@ -27,19 +27,19 @@ internal static class KernelMetric
     /// <param name="features">A sample of the rows.</param>
     /// <param name="targets">Their centered targets.</param>
     /// <param name="penalty">The ridge penalty.</param>
-    /// <param name="pulse">Called between iterations.</param>
+    /// <param name="heartbeat">Called between iterations.</param>
     public static torch.Tensor Fit(
         KernelLayer layer,
         torch.Tensor features,
         torch.Tensor targets,
         double penalty,
-        Action pulse
+        Action heartbeat
     )
     {
         var projection = Rescale(torch.eye(layer.Inputs, dtype: features.dtype), features, layer);
         for (var i = 0; i < layer.MetricIterations; i++)
         {
-            pulse();
+            heartbeat();
             using var scope = torch.NewDisposeScope();
             var (variances, directions) = torch.linalg.eigh(
                 GradientOuterProduct(features, projection, targets, penalty)

@@ -2,7 +2,12 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Solvers.KernelRidge;
 
-/// <summary>Turns least-squares class scores into logits: one slope for all classes and a bias for each, fitted by Newton's method.</summary>
+/// <summary>Turns least-squares class scores into calibrated logits.</summary>
+/// <remarks>
+/// A kernel model regresses on one-hot targets, so its scores rank the classes but are not probabilities. Platt scaling fits a softmax
+/// regression on them, with one slope for all classes and a bias for each. The scores are leave-one-out, because those of training rows would
+/// make it overconfident. The few parameters are fitted by Newton's method with step halving.
+/// </remarks>
 internal static class PlattScaling
 {
     private const int MaxSteps = 30;

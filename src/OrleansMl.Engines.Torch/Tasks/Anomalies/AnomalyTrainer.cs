@@ -21,7 +21,7 @@ internal sealed class AnomalyTrainer(
     AttemptContext context,
     TrainingPlan plan,
     CheckedTables tables
-) : ITrainingAttempt
+) : ITrainingAttempt, ITaskTrainer
 {
     /// <summary>The threshold and the flagged fraction of a larger split are estimated from this many rows.</summary>
     private const int MaxScoredRows = 200_000;
@@ -80,6 +80,12 @@ internal sealed class AnomalyTrainer(
         {
             Heads = [_head with { Type = FeatureType.Binary, Task = null }],
         };
+
+    public static ITrainingAttempt Create(
+        AttemptContext context,
+        TrainingPlan plan,
+        CheckedTables tables
+    ) => new AnomalyTrainer(context, plan, tables);
 
     public bool Run()
     {

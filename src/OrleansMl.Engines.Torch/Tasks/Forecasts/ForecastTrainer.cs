@@ -12,7 +12,7 @@ using OrleansMl.Engines.Torch.Training;
 namespace OrleansMl.Engines.Torch.Tasks.Forecasts;
 
 /// <summary>Backtests the forecasting methods, and trains those that their combination needs. An interrupted attempt starts again.</summary>
-internal sealed class ForecastTrainer : ITrainingAttempt
+internal sealed class ForecastTrainer : ITrainingAttempt, ITaskTrainer
 {
     /// <summary>With fewer rows, LightGBM's threads spend more time waiting for each other than they save.</summary>
     private const int MinParallelRows = 100_000;
@@ -68,6 +68,12 @@ internal sealed class ForecastTrainer : ITrainingAttempt
     public ModelPlan Model { get; }
 
     private ForecastPlan Forecast => _rows.Plan;
+
+    public static ITrainingAttempt Create(
+        AttemptContext context,
+        TrainingPlan plan,
+        CheckedTables tables
+    ) => new ForecastTrainer(context, plan, tables);
 
     public bool Run()
     {

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -14,15 +13,18 @@ using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Tasks.Recommendations;
 
-/// <summary>
-/// Counts the older events and fits the weights on newer ones, scores that fit on the newest, and serves the counts of all events. An update
-/// keeps the weights, and adds the new events to its start version's counts. Both are reproducible, so there are no checkpoints.
-/// </summary>
+/// <summary>Trains a recommender from counts of events.</summary>
+/// <remarks>
+/// The events are split by time into three stages, or by user if they have no order. The counts of the oldest stage give each item's score
+/// terms, and their weights are fitted to predict the next stage (<see cref="WeightFit"/>). The counts of both are then scored on the newest
+/// stage, and the served model counts all three. An update keeps the weights, and adds the new events to its start version's counts. Both are
+/// deterministic, so there are no checkpoints.
+/// </remarks>
 internal sealed class RecommenderTrainer(
     AttemptContext context,
     TrainingPlan plan,
     IDatasetReader reader
-) : ITrainingAttempt
+) : ITrainingAttempt, ITaskTrainer
 {
     private const int Steps = 4;
     private const int FitQueries = 3_000;
@@ -42,10 +44,7 @@ internal sealed class RecommenderTrainer(
     private readonly RecommendationPlan _plan = (RecommendationPlan)plan.Model.Heads[0].Task!;
     private readonly DatasetManifest _dataset = context.Job.Dataset;
     private readonly List<string> _notes = [];
-    private Recommender _served = null!;
-    private IReadOnlyList<Evaluation> _evaluations = [];
-    private JudgedPredictions _judged = null!;
-    private List<(string Item, double Time)[]> _goldenHistories = [];
+    private Result? _result;
     private int _step;
 
     public TrainingProgress Progress =>
@@ -63,18 +62,27 @@ internal sealed class RecommenderTrainer(
 
     public IReadOnlyList<TrainingWarning> Warnings => [];
 
-    public ModelPlan Model { get; private set; } = plan.Model;
+    public ModelPlan Model => _result?.Model ?? plan.Model;
+
+    private Result Trained =>
+        _result ?? throw new InvalidOperationException("The recommender has not been trained.");
+
+    public static ITrainingAttempt Create(
+        AttemptContext context,
+        TrainingPlan plan,
+        CheckedTables tables
+    ) => new RecommenderTrainer(context, plan, tables.Loader.Reader);
 
     public bool Run()
     {
-        if (!TryUpdate())
-            Train();
+        _result = TryUpdate() ?? Train();
         return true;
     }
 
     public IReadOnlyList<Evaluation> Evaluate()
     {
-        var points = _evaluations.Select(evaluation => new MetricPoint
+        var evaluations = Trained.Scores.Evaluations;
+        var points = evaluations.Select(evaluation => new MetricPoint
         {
             Step = _step,
             Epoch = 1,
@@ -83,20 +91,20 @@ internal sealed class RecommenderTrainer(
             Values = evaluation.Metrics,
         });
         context.Observer.OnProgress(Progress, [.. points]);
-        return _evaluations;
+        return evaluations;
     }
 
     public void Write(ModelFiles files)
     {
         ReleaseTables();
-        RecommenderFiles.Write(files, Model, _served, _goldenHistories);
-        var (arrays, metadata) = _judged.ToArrays([]);
+        RecommenderFiles.Write(files, Model, Trained.Served, Trained.Scores.GoldenHistories);
+        var (arrays, metadata) = Trained.Scores.Predictions.ToArrays([]);
         new SafetensorsFile(arrays, metadata).Write(files.JudgedPath);
     }
 
     public void Dispose() { }
 
-    private void Train()
+    private Result Train()
     {
         var events = new InteractionReader(context, reader, _head, Beat).ReadAll();
         var timeline = new Timeline(events);
@@ -127,12 +135,12 @@ internal sealed class RecommenderTrainer(
         };
         Advance();
 
-        JudgeTraining(events, counter, timeline, fit);
+        var scores = JudgeTraining(events, counter, timeline, fit);
         Advance();
-        Serve(counter.Count(Stage.Test, timeline.Now), fit);
+        var result = Serve(counter.Count(Stage.Test, timeline.Now), fit, scores);
 
         _notes.Add(
-            _evaluations.Count == 0
+            scores.Evaluations.Count == 0
                 ? "The events are too few to hold any out, so the model has no scores."
             : timeline.HalfLife > 0
                 ? $"The run ignores the dataset's splits, and tests on the newest tenth of the events, from {Format(timeline.TestFrom)} on. The served model has learned those too."
@@ -149,6 +157,7 @@ internal sealed class RecommenderTrainer(
                     : "Events without interest often come before or after interest in the same item, so they do not hide it."
             );
         DescribeRows(events, timeline);
+        return result;
     }
 
     // Without a topic, the view has only past events, so every user would get the popular items.
@@ -158,7 +167,7 @@ internal sealed class RecommenderTrainer(
             _plan is { Time: { } column, History: not null }
             && timeline.Median * events.MicrosecondsPerUnit is { } median
             && median > DatasetDates.Of(context.Time.GetUtcNow().UtcDateTime.AddDays(1))
-            && context.Job.ParseConfig().Outputs[0].Topic is null
+            && context.Job.GetConfig().Outputs[0].Topic is null
         )
             throw new InvalidInputException(
                 $"time: expected past events, but half of '{column}' is at {DatasetDates.Format((long)median)} or later, so no user would have a history. Use a column of dates or Unix times, or remove 'time' if the events have no order."
@@ -175,7 +184,7 @@ internal sealed class RecommenderTrainer(
         return weights.Solve(Beat);
     }
 
-    private void JudgeTraining(
+    private HeldOutScores JudgeTraining(
         Interactions events,
         ItemCounter counter,
         Timeline timeline,
@@ -190,7 +199,7 @@ internal sealed class RecommenderTrainer(
         var baseline = isOrdered
             ? RankByRecentEvents(events, judged.Terms.Counts)
             : judged.Anonymous;
-        Judge(
+        return Judge(
             judged,
             baseline,
             fit,
@@ -198,11 +207,11 @@ internal sealed class RecommenderTrainer(
         );
     }
 
-    /// <summary>Returns false if the run must count all events.</summary>
-    private bool TryUpdate()
+    /// <summary>Returns null if the run must count all events.</summary>
+    private Result? TryUpdate()
     {
         if (plan.Continuation is not { Since: { } since, Start: var start })
-            return false;
+            return null;
 
         var earlier = ((RecommendationPlan)start.Plan.Heads[0].Task!).Fit!;
         var added = start.NewRowsOf(_dataset);
@@ -243,22 +252,22 @@ internal sealed class RecommenderTrainer(
         Advance();
         counts = counter.Add(counts, Stage.Training, Math.Min(timeline.TestFrom, fit.Now));
         Advance();
-        JudgeUpdate(events, counts, fit);
+        var scores = JudgeUpdate(events, counts, fit);
         Advance();
-        Serve(counter.Add(counts, Stage.Test, fit.Now), fit);
+        var result = Serve(counter.Add(counts, Stage.Test, fit.Now), fit, scores);
 
-        var newItems = _served.Terms.Counts.Items.Length - earlierItems;
+        var newItems = result.Served.Terms.Counts.Items.Length - earlierItems;
         _notes.Add(
             $"The update counted {Plurals.Count(added, "new row")}, with {Plurals.Count(newItems, "new item")}. The scores describe the counts without the newer half of them."
         );
         DescribeRows(events, timeline);
-        return true;
+        return result;
     }
 
-    private void JudgeUpdate(Interactions events, ItemCounts counts, RecommenderFit fit)
+    private HeldOutScores JudgeUpdate(Interactions events, ItemCounts counts, RecommenderFit fit)
     {
         var judged = new Recommender(counts, fit.Weights);
-        Judge(
+        return Judge(
             judged,
             judged.Anonymous,
             fit,
@@ -266,13 +275,13 @@ internal sealed class RecommenderTrainer(
         );
     }
 
-    private bool Recount(string reason)
+    private Result? Recount(string reason)
     {
         _notes.Add($"The update counts all events and fits the weights again, because {reason}.");
-        return false;
+        return null;
     }
 
-    private void Judge(
+    private HeldOutScores Judge(
         Recommender judged,
         ItemRanking baseline,
         RecommenderFit fit,
@@ -285,26 +294,28 @@ internal sealed class RecommenderTrainer(
             context.Observer.Stop.ThrowIfCancellationRequested();
             scores.Add(query);
         }
-        _evaluations = scores.ToEvaluations();
-        _judged = scores.ToPredictions();
-        _goldenHistories =
-        [
-            .. queries
-                .Take(GoldenQueries)
-                .Select(query =>
-                    query
-                        .ReadHistory()
-                        .Events.Select(each => (query.Events.Items[each.Item], each.Time))
-                        .ToArray()
-                ),
-        ];
+        return new(
+            scores.ToEvaluations(),
+            scores.ToPredictions(),
+            [
+                .. queries
+                    .Take(GoldenQueries)
+                    .Select(query =>
+                        query
+                            .ReadHistory()
+                            .Events.Select(each => (query.Events.Items[each.Item], each.Time))
+                            .ToArray()
+                    ),
+            ]
+        );
     }
 
-    private void Serve(ItemCounts counts, RecommenderFit fit)
+    private Result Serve(ItemCounts counts, RecommenderFit fit, HeldOutScores scores)
     {
-        _served = new(counts.WithoutUnknownItems(), fit.Weights);
-        Model = Model with { Heads = [_head with { Task = _plan with { Fit = fit } }] };
+        var served = new Recommender(counts.WithoutUnknownItems(), fit.Weights);
+        var model = plan.Model with { Heads = [_head with { Task = _plan with { Fit = fit } }] };
         Advance();
+        return new(model, served, scores);
     }
 
     private static ItemRanking RankByRecentEvents(Interactions events, ItemCounts counts)
@@ -346,4 +357,14 @@ internal sealed class RecommenderTrainer(
         context.Observer.Stop.ThrowIfCancellationRequested();
         context.Observer.OnActivity();
     }
+
+    /// <summary>What the fit without the test events predicted for them.</summary>
+    /// <param name="GoldenHistories">The histories of a few queries, on which the export is verified.</param>
+    private sealed record HeldOutScores(
+        IReadOnlyList<Evaluation> Evaluations,
+        JudgedPredictions Predictions,
+        List<(string Item, double Time)[]> GoldenHistories
+    );
+
+    private sealed record Result(ModelPlan Model, Recommender Served, HeldOutScores Scores);
 }

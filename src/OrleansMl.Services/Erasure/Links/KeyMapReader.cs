@@ -130,7 +130,7 @@ internal sealed class KeyMapReader(
             yield break;
 
         yield return source.Name;
-        if (TrainingConfigParser.TryParse(state.Config, out var config, out _))
+        if (StoredConfigs.Find(state.Config) is { } config)
             yield return config.Dataset.Name;
     }
 

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Lineage;
@@ -122,9 +122,8 @@ internal sealed class ModelReplacement(
 
         if (
             await grain.GetVersionAsync(id.Version, cancellationToken)
-                is not { Lineage: { Config: { } yaml, Run: not null, Dataset: not null } } version
-            || !TrainingConfigParser.TryParse(yaml, out var config, out _)
-            || config.Online is not null
+                is not { Lineage: { Run: not null, Dataset: not null } } version
+            || TrainedVersion.Of(version).Config is not { Online: null } config
         )
             throw new InvalidInputException(
                 "Only a version that a run trained on a dataset can be retrained."
@@ -197,7 +196,7 @@ internal sealed class ModelReplacement(
         // Only an application's own training leaves leaked inputs out, so its replacement must be told.
         var excluded =
             version.RowClass is not null
-            && TrainingConfigParser.Parse(lineage.Config!).InputsExcept is { } except
+            && TrainedVersion.Of(version).RequireConfig().InputsExcept is { } except
                 ? except.Union(lineage.Data?.IgnoredColumns ?? [])
                 : null;
         var yaml = RetrainingConfig.Create(

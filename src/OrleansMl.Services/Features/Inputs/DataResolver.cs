@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Lineage;
@@ -103,10 +102,7 @@ public sealed class DataResolver(
             return RequirementOf(version.Lineage.Dataset, time: null, signature);
 
         // A configuration without features may name a join as its dataset, which then is the source.
-        var wasJoinedForRun =
-            version.Lineage.Config is { } yaml
-            && TrainingConfigParser.TryParse(yaml, out var config, out _)
-            && config.Features.Count > 0;
+        var wasJoinedForRun = TrainedVersion.Of(version).Config?.Features.Count > 0;
         var source = wasJoinedForRun ? JoinedRows.SourceOf(rows) : rows.Id;
         return RequirementOf(source, JoinedRows.TimeOf(rows), signature);
     }

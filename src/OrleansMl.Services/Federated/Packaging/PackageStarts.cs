@@ -5,8 +5,8 @@ using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Federated.Rounds.SecondOrder;
 using OrleansMl.Core.Federated.Tables;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Services.Training;
 
@@ -63,9 +63,8 @@ internal sealed class PackageStarts(
 
     /// <summary>Returns whether a version was trained for a single step, only to define a model.</summary>
     public static bool IsUntrained(ModelVersionSnapshot version) =>
-        version.Lineage is { Run: not null, Parent: null, Config: { } yaml }
-        && TrainingConfigParser.TryParse(yaml, out var config, out _)
-        && config.Trainer.MaxSteps == 1;
+        version.Lineage is { Run: not null, Parent: null }
+        && TrainedVersion.Of(version).Config?.Trainer.MaxSteps == 1;
 
     /// <summary>Returns a version's record.</summary>
     public async Task<ModelVersionSnapshot> FindAsync(

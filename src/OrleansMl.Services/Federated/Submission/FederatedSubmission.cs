@@ -129,7 +129,7 @@ public sealed class FederatedSubmission(
         {
             // A configuration cannot be planned before the statistics have created its dataset.
             if (document.CreatesDataset)
-                require(TrainingConfigParser.Parse(config).Model);
+                require(StoredConfigs.Get(config).Model);
             else
                 await RequireTrainableAsync(document, config, require, cancellationToken);
         }

@@ -62,7 +62,7 @@ internal sealed class StartCheck(
         }
 
         var plan = await starts.FindPlanAsync(version, cancellationToken);
-        if (plan?.Trees is not null)
+        if (plan is { Family.Traits.HasGradients: false })
             throw new InvalidInputException(
                 $"{version.Id} is a boosted tree model, which has no gradients. Start from a neural network or a linear model."
             );

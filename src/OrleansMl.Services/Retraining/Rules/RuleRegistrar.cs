@@ -122,7 +122,7 @@ internal sealed class RuleRegistrar(
                 $"Expected a training configuration in 'config', and 1 to {MaxColumns} columns in 'columns'."
             );
 
-        var config = TrainingConfigParser.Parse(request.Config);
+        var config = StoredConfigs.Get(request.Config);
         if (config.Model != model)
             throw new InvalidInputException(
                 $"config: expected the model '{model}', got '{config.Model}'."

@@ -61,7 +61,10 @@ public sealed class OnlineContinuations(
             .GetAsync(cancellationToken);
         if (version is null)
             return Reject("It has no ONNX file.");
-        if (await starts.FindPlanAsync(version, cancellationToken) is { Trees: not null })
+        if (
+            await starts.FindPlanAsync(version, cancellationToken) is
+            { Family.Traits.HasGradients: false }
+        )
             return Reject(
                 "It consists of boosted trees, and only linear models and networks learn online."
             );
@@ -132,6 +135,6 @@ public sealed class OnlineContinuations(
     private static List<string> ColumnsOf(TrainingRunSpec spec) =>
         [
             .. (spec.Data?.Inputs ?? []).SelectMany(input => input.Feature?.Keys ?? [input.Column]),
-            .. TrainingConfigParser.Parse(spec.Config).Outputs.Select(output => output.Column),
+            .. StoredConfigs.Get(spec.Config).Outputs.Select(output => output.Column),
         ];
 }

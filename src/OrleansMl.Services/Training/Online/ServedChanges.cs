@@ -138,7 +138,7 @@ internal sealed class ServedChanges(
     private async Task<ModelVersionSnapshot?> FindLatestStartAsync(
         CancellationToken cancellationToken
     ) =>
-        TrainingConfigParser.Parse(run.Spec.Config).StartFrom?.Model == $"{model.Name}@latest"
+        StoredConfigs.Get(run.Spec.Config).StartFrom?.Model == $"{model.Name}@latest"
         && run.Spec.Start is { } start
             ? await FindAsync(start.Version.Version, cancellationToken)
             : null;

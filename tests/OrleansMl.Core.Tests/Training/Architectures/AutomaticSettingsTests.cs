@@ -41,7 +41,7 @@ public sealed class AutomaticSettingsTests
     [Fact]
     public void A_stored_linear_model_without_a_plan_gets_the_embeddings_that_it_was_trained_with()
     {
-        var model = UnplannedVersions.Plan(Smallest, Data(1000));
+        var model = UnplannedVersions.Plan(TrainingConfigParser.Parse(Smallest), Data(1000));
 
         Assert.IsType<EmbeddingLayer>(model.Inputs[1].Encoder[0]);
     }

@@ -1,10 +1,10 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.Architectures.Categories;
@@ -58,10 +58,8 @@ internal static class CategoryDefaults
         if (config.ModelType is ModelType.Trees)
             return MaxValues;
 
-        var outputs = Math.Max(1, AutomaticSettings.CountOutputs(config, dataset));
-        return
-            config.Trainer.Optimizer.Kind is OptimizerKind.Newton
-            || then is { Encoder: [OneHotLayer] }
+        var outputs = Math.Max(1, DatasetSizes.CountOutputs(config, dataset));
+        return config.Family.Traits.IsSolved || then is { Encoder: [OneHotLayer] }
             ? Math.Clamp(MaxWeights / outputs, keys.MaxValues, MaxValues)
             : keys.MaxValues;
     }

@@ -2,7 +2,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Updates.Values;
 
 namespace OrleansMl.Core.Training.Architectures.Categories;
@@ -27,7 +26,7 @@ internal static class VocabularyPlanner
         var isRefitted =
             CategoryDefaults.IsId(config, column)
             && (
-                config.Trainer.Optimizer.Kind is OptimizerKind.Newton
+                config.Family.Traits.IsSolved
                 || config.CrossValidation is not null
                 || config.SecondFit is SecondFit.Validation
             );
@@ -80,9 +79,7 @@ internal static class VocabularyPlanner
 
         // Missingness can be informative. Networks still map it to the unknown index, because their weight shapes must stay compatible for
         // resuming and federation.
-        var knowsMissing =
-            config.ModelType is ModelType.Trees
-            || config.Trainer.Optimizer.Kind is OptimizerKind.Newton;
+        var knowsMissing = !config.Family.Traits.TakesGradientSteps;
         if (knowsMissing && column.Train.Missing > 0)
             values.Add("");
         return new CategoryTransform(

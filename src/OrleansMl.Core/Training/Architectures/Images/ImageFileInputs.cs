@@ -76,7 +76,7 @@ internal static class ImageFileInputs
             .ToHashSet();
         var trainer = config.Trainer;
         if (
-            trainer.Optimizer.Kind is OptimizerKind.Newton
+            config.Family.Traits.IsSolved
             || !config.Inputs.Any(input =>
                 files.Contains(input.Column) && input.Encoder.Kind is not EncoderKind.Pretrained
             )

@@ -40,8 +40,7 @@ internal static class LogLinks
         DocumentParseContext reading
     )
     {
-        var isSolved = config.Trainer.Optimizer.Kind is OptimizerKind.Newton && !model.IsKernel();
-        if (AreIn(model) && model.Trees is null && !isSolved)
+        if (AreIn(model) && !config.Family.Traits.SupportsLogLinks)
             reading.ReportKey(
                 "output_features",
                 "the poisson and tweedie losses need model_type: trees, or a linear model that is solved with the newton optimizer."

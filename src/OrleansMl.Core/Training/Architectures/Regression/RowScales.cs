@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
-using OrleansMl.Core.Training.Increments;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures.Regression;
@@ -125,11 +125,9 @@ internal static class RowScales
             { Privacy: not null } => "private training",
             // The members of an ensemble are checked one by one.
             { ModelType: not ModelType.Network } => null,
-            _ when start is not null && !RefitRules.IsSolved(config, start) =>
+            _ when start is not null && !SolverDefaults.SolvesUpdate(config, start) =>
                 "the fine-tuning of a network",
-            { Combiner.Kind: CombinerKind.Kernel } => "a kernel model",
-            { Trainer.Optimizer.Kind: not OptimizerKind.Newton } =>
-                "a network that is trained by gradient descent",
+            { Family.Traits: { SupportsRowWeights: false } traits } => traits.Description,
             _ => null,
         };
         return training is null

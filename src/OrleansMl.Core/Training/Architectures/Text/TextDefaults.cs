@@ -2,7 +2,7 @@ using System.Numerics;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 
@@ -46,20 +46,19 @@ internal static class TextDefaults
         if (
             config
                 is {
-                    ModelType: ModelType.Network,
+                    Family.Traits.ReadsSparseRows: true,
                     Online: null,
                     Privacy: null,
-                    TrainsEncoders: false,
-                    Combiner.Kind: not CombinerKind.Kernel
+                    TrainsEncoders: false
                 }
             && start is null
             && config.Inputs.Any(IsHashed)
         )
         {
-            var outputs = Math.Max(1, AutomaticSettings.CountOutputs(config, dataset));
+            var outputs = Math.Max(1, DatasetSizes.CountOutputs(config, dataset));
             var terms = Math.Clamp(MaxWeights / outputs, MaxBuckets, MaxTerms);
             var listed = Fill(config, dataset.Rows, terms, start, reading);
-            if (AutomaticSettings.IsSolved(listed.Config, dataset))
+            if (SolverDefaults.IsSolved(listed.Config, dataset))
                 return listed;
         }
 
@@ -197,13 +196,7 @@ internal static class TextDefaults
         // Trees ignore the scale of a feature, and kernel models learn it. Online and private training cannot count terms in advance.
         var isTfIdf = keys.Weighting is { } weighting
             ? weighting is TextWeighting.Tfidf
-            : config
-                is {
-                    ModelType: ModelType.Network,
-                    Combiner.Kind: not CombinerKind.Kernel,
-                    Online: null,
-                    Privacy: null
-                };
+            : config is { Family.Traits.ReadsSparseRows: true, Online: null, Privacy: null };
         var affordable = config.CountsVocabularies
             ? MaxBuckets
             : Math.Clamp(

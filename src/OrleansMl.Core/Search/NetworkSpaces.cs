@@ -1,11 +1,12 @@
 using System.Globalization;
+using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Search;
 
 /// <summary>Builds the search spaces of neural networks for one table.</summary>
 /// <param name="head">The YAML that all spaces share.</param>
 /// <param name="cost">The table's shape.</param>
-internal sealed class NetworkFamily(string head, TableCost cost)
+internal sealed class NetworkSpaces(string head, TableCost cost)
 {
     private const int QuickSteps = 400;
     private const int LinearSteps = 1_000;

@@ -1,8 +1,9 @@
+using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.WarmStart;
 
-namespace OrleansMl.Core.Training.Increments;
+namespace OrleansMl.Core.Training.Families;
 
 /// <summary>
 /// Presents a linear model as Newton's method needs it. Gradient descent gives categories an embedding, whose product with the output layer
@@ -58,7 +59,8 @@ public static class LinearStarts
         };
     }
 
-    internal static bool IsLinear(ModelPlan plan) =>
+    /// <summary>Returns whether a stored model's scores are linear in its features, however it was trained.</summary>
+    internal static bool HasLinearLayers(ModelPlan plan) =>
         plan is { Trees: null, Graph: null, Combiner.Count: 0 }
         && plan.Heads.All(head => head.Layers is [LinearLayer])
         && plan.Inputs.All(input =>

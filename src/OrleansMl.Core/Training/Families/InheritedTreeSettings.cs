@@ -2,10 +2,10 @@ using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Increments;
+using OrleansMl.Core.Training.WarmStart;
 
-namespace OrleansMl.Core.Training.WarmStart;
+namespace OrleansMl.Core.Training.Families;
 
 /// <summary>Fills in the tree settings that a warm start omits with those of its start version.</summary>
 internal static class InheritedTreeSettings

@@ -1,18 +1,22 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Federated.Rounds.Robust;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Solvers;
 using OrleansMl.Engines.Torch.Training;
 
-namespace OrleansMl.Engines.Torch.Solvers;
+namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>
-/// Fits linear and logistic models. Between steps each weight is rounded to its checkpoint form, a sum of two floats, so a resumed run is
-/// bit-identical. The validation rows select nothing, so after evaluation the model is refitted to include them.
-/// </summary>
-internal sealed class NewtonTrainer : TrainingAttempt
+/// <summary>Trains a linear or logistic model on a hold-out split, with curves and checkpoints.</summary>
+/// <remarks>
+/// Each step advances the solver of every output (<see cref="SolvedHead"/>), until none moves. The problem is convex, so neither the seed nor
+/// early stopping has a part in it. The validation rows therefore select nothing: once they are scored, the solver continues from its solution
+/// with them included. Between steps each weight is rounded to its checkpoint form, a sum of two floats, so a resumed run is bit-identical.
+/// </remarks>
+internal sealed class NewtonTrainer : HoldOutAttempt
 {
     /// <summary>The most steps for one solution.</summary>
     public const int MaxSteps = 100;
@@ -37,15 +41,15 @@ internal sealed class NewtonTrainer : TrainingAttempt
         TrainingPlan plan,
         TrainingTables tables,
         ITrainingObserver observer,
-        TimeProvider time,
-        MicroBatcher batcher
+        TimeProvider time
     )
-        : base(job, plan, tables, observer, time, batcher)
+        : base(job, plan, tables, observer, time)
     {
         _plan = plan;
+        Model = plan.Model;
         _heads = HeadsOf(tables.Train);
         // The solution is independent of the starting point, so the seed has no effect.
-        _weights = [.. Network.Parameters.All.Select(array => new float[array.Spec.Elements])];
+        _weights = [.. ParameterNames.Of(Model).Select(spec => new float[spec.Elements])];
         _remainders = [.. _weights.Select(array => new float[array.Length])];
         if (job.ResumeFrom is not { } path)
             return;
@@ -65,6 +69,11 @@ internal sealed class NewtonTrainer : TrainingAttempt
             Epochs = 1,
             ExamplesPerSecond = Clock.ExamplesPerSecond,
         };
+
+    /// <inheritdoc/>
+    public override ModelPlan Model { get; protected set; }
+
+    private LinearModel Fitted => new(Model, _weights) { Optimizer = Config.Optimizer };
 
     /// <inheritdoc/>
     public override bool Run()
@@ -87,6 +96,21 @@ internal sealed class NewtonTrainer : TrainingAttempt
         );
         return SolveWithValidation();
     }
+
+    /// <inheritdoc/>
+    public override void Write(ModelFiles files)
+    {
+        var rows = (int)Tables.RawInputs[0].Shape[0];
+        files.Write([Fitted.Trained], Tables.RawInputs, Fitted.Predict(Tables.RawSplit, 0, rows));
+    }
+
+    /// <inheritdoc/>
+    protected override void Evaluate(
+        SplitTable table,
+        int first,
+        int rows,
+        IReadOnlyList<ModelMetrics> into
+    ) => Fitted.Evaluate(table, first, rows, into, Observer.Stop);
 
     /// <inheritdoc/>
     protected override ModelMetrics Score(SplitTable table) =>
@@ -113,7 +137,7 @@ internal sealed class NewtonTrainer : TrainingAttempt
             return false;
         }
         _stepLimit = _step;
-        AcceptSolution();
+        NoteStepLimit();
         return true;
     }
 
@@ -142,13 +166,12 @@ internal sealed class NewtonTrainer : TrainingAttempt
             if (!_solved && CheckpointIsDue())
                 WriteCheckpoint(ToCheckpoint);
         }
-        AcceptSolution();
+        NoteStepLimit();
         return true;
     }
 
-    private void AcceptSolution()
+    private void NoteStepLimit()
     {
-        Network.Parameters.Set(_weights);
         if (!_solved)
             AddNote(StepLimitNote);
     }

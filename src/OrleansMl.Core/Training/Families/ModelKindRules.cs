@@ -1,7 +1,10 @@
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Search;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
 
-namespace OrleansMl.Core.Training.Configuration.Kinds;
+namespace OrleansMl.Core.Training.Families;
 
 /// <summary>Checks that configuration keys are compatible with the model type.</summary>
 internal static class ModelKindRules

@@ -1,8 +1,9 @@
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
-namespace OrleansMl.Core.Training.Architectures.Kernels;
+namespace OrleansMl.Core.Training.Families;
 
 /// <summary>Plans kernel ridge regression: a linear model's inputs, one kernel layer, and heads that calibrate its scores.</summary>
 internal static class KernelPlanner
@@ -19,7 +20,7 @@ internal static class KernelPlanner
         if (config.Combiner.Kind is not CombinerKind.Kernel)
             return;
 
-        var keys = AutomaticSettings.StepKeys.Concat(["online", "privacy"]);
+        var keys = SolverDefaults.StepKeys.Concat(["online", "privacy"]);
         if (!config.IsUpdate)
             keys = keys.Append("start_from");
         if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
@@ -31,7 +32,7 @@ internal static class KernelPlanner
                 "a kernel model is solved in closed form, so this setting does not apply; remove it. To set the regularization, use trainer.optimizer: { type: newton, penalty: 0.1 }."
             );
 
-        if (!AutomaticSettings.IsLinear(config))
+        if (!SolverDefaults.IsLinear(config))
             reading.ReportKey(
                 "combiner",
                 "type",

@@ -1,9 +1,11 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Configuration.Times;
 using OrleansMl.Core.Training.Increments;
 
-namespace OrleansMl.Core.Training.Configuration.Kinds;
+namespace OrleansMl.Core.Training.Families;
 
 /// <summary>
 /// Proposes the shapes of trees whose configuration leaves their size open. No one shape suits all small tables, so training compares
@@ -71,7 +73,7 @@ public static class TreeDefaults
     /// <summary>Returns the settings that later trees inherit from trees that chose their own size. They grow with the dataset.</summary>
     public static TreesConfig ForLaterTrees(TreesConfig chosen, DatasetManifest dataset)
     {
-        var rows = AutomaticSettings.RowsOf(dataset, "train");
+        var rows = DatasetSizes.RowsOf(dataset, "train");
         return LightGbm with
         {
             NumLeaves = (int)
@@ -98,7 +100,7 @@ public static class TreeDefaults
     /// <summary>Returns the configuration with its trees, or with the shapes that training compares.</summary>
     public static TrainingConfig Apply(TrainingConfig config, DatasetManifest dataset)
     {
-        var rows = AutomaticSettings.RowsOf(dataset, "train");
+        var rows = DatasetSizes.RowsOf(dataset, "train");
         var common = config.Trees with
         {
             NumIterations = MaxRounds,
@@ -115,7 +117,7 @@ public static class TreeDefaults
         if (
             rows >= LargeRows
             && OrderingTimes.FindForFolds(config, dataset) is null
-            && AutomaticSettings.RowsOf(dataset, "validation") >= MinValidationRows
+            && DatasetSizes.RowsOf(dataset, "validation") >= MinValidationRows
         )
             return config with { Trees = Large(common, rows) };
 

@@ -1,8 +1,8 @@
 using System.Globalization;
-using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 
-namespace OrleansMl.Core.Training.Architectures;
+namespace OrleansMl.Core.Training.Families;
 
 /// <summary>
 /// Plans the inputs of tree models. Numbers are not scaled, so that splits stay readable. Missing values are kept if the training data has any:

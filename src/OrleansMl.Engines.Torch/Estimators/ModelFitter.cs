@@ -4,19 +4,19 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Estimators.Trees;
-using OrleansMl.Engines.Torch.Export.Trees;
-using OrleansMl.Engines.Torch.Solvers;
-using OrleansMl.Engines.Torch.Solvers.KernelRidge;
-using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
-using OrleansMl.Engines.Torch.WarmStart;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Estimators;
 
-/// <summary>Fits the component models of a training run.</summary>
-internal sealed class NetworkTrainer(
+/// <summary>
+/// Fits single models on a job's slot, each with the estimator of its family. Folds, ensembles, updates, sanity checks and shadow models
+/// all fit through it, and so work for every family.
+/// </summary>
+/// <param name="batcher">Loads LibTorch and opens the device; called only by the families that need them.</param>
+/// <param name="record">Starts the diagnostics of a network; null records nothing.</param>
+internal sealed class ModelFitter(
     TrainingJob job,
     ITrainingObserver observer,
     TimeProvider time,
@@ -36,6 +36,17 @@ internal sealed class NetworkTrainer(
         Epochs = 0,
     };
 
+    public TrainingJob Job => job;
+
+    public ITrainingObserver Observer => observer;
+
+    public TimeProvider Time => time;
+
+    /// <summary>Runs batches on the slot's device. Reading it loads LibTorch.</summary>
+    public MicroBatcher Batcher => batcher();
+
+    public Func<StepContext, NetworkRecorder>? Record => record;
+
     /// <summary>Returns whether a table is too small for several threads to share one model's training.</summary>
     public static bool IsSmall(SplitTable rows) =>
         rows.Spill is null
@@ -49,15 +60,7 @@ internal sealed class NetworkTrainer(
         SplitTable rows,
         SplitTable validation,
         TableCache? fold = null
-    )
-    {
-        if (plan.NeedsTorch())
-            return FitNetwork(plan, rows, validation);
-        if (plan.Model.Trees is null)
-            return LinearModel.Fit(plan, rows, Heartbeat);
-
-        return FitTrees(plan, rows, plan.StopsEarly() ? validation : null, fold);
-    }
+    ) => EstimatorRegistry.Of(plan).Fit(this, plan, rows, validation, fold);
 
     /// <summary>Fits trees from scratch, or onto the offsets of the rows.</summary>
     /// <param name="validation">The rows for early stopping, or null.</param>
@@ -80,23 +83,16 @@ internal sealed class NetworkTrainer(
         )!;
     }
 
-    /// <summary>Returns a warm start's network before any training. It never predicts a new class.</summary>
-    public IFittedModel OpenStart(TrainingPlan plan, SplitTable rows)
-    {
-        var training = CreateTraining(plan.WithoutEarlyStopping(), rows, rows.Take([]));
-        var parameters = training.Network.Parameters;
-        parameters.Set(
-            StartWeights.SuppressNewClasses(plan.Model, plan.Continuation!, parameters.ToArrays())
-        );
-        return new FittedNetwork(training, epochs: 0);
-    }
+    /// <summary>Returns a fitter whose trainings never resume from the job's checkpoint.</summary>
+    public ModelFitter WithoutCheckpoint() =>
+        new(job with { ResumeFrom = null }, observer, time, batcher, record);
 
-    /// <summary>Returns a trainer that reports to another observer.</summary>
-    public NetworkTrainer WithObserver(ITrainingObserver other) =>
+    /// <summary>Returns a fitter that reports to another observer.</summary>
+    public ModelFitter WithObserver(ITrainingObserver other) =>
         new(job, other, time, batcher, record);
 
-    /// <summary>Returns a trainer for any thread. It records no diagnostics, and gives LibTorch one thread.</summary>
-    public NetworkTrainer ForAnyThread(ITrainingObserver threadSafe) =>
+    /// <summary>Returns a fitter for any thread. It records no diagnostics, and gives LibTorch one thread.</summary>
+    public ModelFitter ForAnyThread(ITrainingObserver threadSafe) =>
         new(job, threadSafe, time, () =>
         {
             torch.set_num_threads(1);
@@ -109,46 +105,11 @@ internal sealed class NetworkTrainer(
             ? 1
             : job.Cores;
 
-    private void Heartbeat()
+    /// <summary>Reports that a fit is alive.</summary>
+    /// <exception cref="OperationCanceledException">The observer asked to stop.</exception>
+    public void Heartbeat()
     {
         observer.Stop.ThrowIfCancellationRequested();
         observer.OnProgress(InitialProgress, []);
-    }
-
-    private FittedNetwork FitNetwork(TrainingPlan plan, SplitTable rows, SplitTable validation)
-    {
-        var training = CreateTraining(plan, rows, validation);
-        training.Run();
-        return new FittedNetwork(training, training.BestEpoch);
-    }
-
-    private TrainingAttempt CreateTraining(
-        TrainingPlan plan,
-        SplitTable rows,
-        SplitTable validation
-    )
-    {
-        var none = validation.Take([]);
-        var tables = new TrainingTables(
-            rows,
-            plan.Trainer.EarlyStopping is null ? none : validation,
-            none,
-            [],
-            none
-        );
-        var alone = plan with { Checkpoints = new CheckpointConfig { EverySteps = long.MaxValue } };
-        var part = job with { ResumeFrom = null };
-        return plan.Model.IsKernel()
-            ? new KernelTrainer(part, alone, tables, observer, time, batcher())
-            : new Trainer(
-                part,
-                alone,
-                tables,
-                observer,
-                time,
-                batcher(),
-                record: record,
-                initialize: LinearProbe.Fit
-            );
     }
 }

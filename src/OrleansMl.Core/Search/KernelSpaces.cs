@@ -5,7 +5,7 @@ namespace OrleansMl.Core.Search;
 /// <summary>Builds the search space of kernel models for one table.</summary>
 /// <param name="head">The YAML that all spaces share.</param>
 /// <param name="cost">The table's shape.</param>
-internal sealed class KernelFamily(string head, TableCost cost)
+internal sealed class KernelSpaces(string head, TableCost cost)
 {
     /// <summary>The most features after one-hot encoding. With more, distances between rows say little and metric learning is slow.</summary>
     public const int MaxFeatures = 600;

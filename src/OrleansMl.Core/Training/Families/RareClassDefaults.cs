@@ -1,8 +1,10 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
-namespace OrleansMl.Core.Training.Configuration.Kinds;
+namespace OrleansMl.Core.Training.Families;
 
 /// <summary>
 /// Keeps boosting stable if a class is rare. A leaf's value is its gradient divided by its Hessian, which is about 1/p for rows of a

@@ -1,12 +1,11 @@
-using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 
-namespace OrleansMl.Core.Training.Forms;
+namespace OrleansMl.Core.Training.Families;
 
 /// <summary>Names the kind of model that a configuration trains.</summary>
-public static class ModelFamily
+public static class FamilyNames
 {
     /// <summary>Gradient-boosted trees.</summary>
     public const string BoostedTrees = "boosted trees";
@@ -36,7 +35,7 @@ public static class ModelFamily
             _ when config.Inputs.Any(input =>
                     input is { Type: FeatureType.Image, Encoder.Kind: not EncoderKind.Flatten }
                 ) => Network,
-            _ => AutomaticSettings.IsLinear(config) ? Linear : Network,
+            _ => SolverDefaults.IsLinear(config) ? Linear : Network,
         };
     }
 }
