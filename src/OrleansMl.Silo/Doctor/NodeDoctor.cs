@@ -152,11 +152,11 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         var timeout = TimeSpan.FromSeconds(configuration.Workers.StartTimeoutSeconds);
 
         // All CPU slots are the same device, so they share the reference run.
-        var cpu = GuardAsync("LibTorch", trainings.CheckCpuAsync, timeout, cancellationToken);
-        var slots = configuration.Silo.TrainingDevices().Select(CheckSlotAsync).ToArray();
+        var cpu = GuardAsync("LibTorch", CheckNetworkAsync, timeout, cancellationToken);
         var trees = GuardAsync("LightGBM", trainings.CheckTreesAsync, timeout, cancellationToken);
+        var slots = configuration.Silo.TrainingDevices().Select(CheckSlotAsync).ToArray();
 
-        var library = await cpu is { Passed: true }
+        var library = await cpu is { Passed: true, IsWarning: not true }
             ? new DoctorCheck(
                 "LibTorch",
                 true,
@@ -165,10 +165,30 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
             : await cpu;
         return [library, await trees, .. await Task.WhenAll(slots)];
 
+        // An application may leave LibTorch out on purpose. A GPU slot still fails without it.
+        async Task<DoctorCheck> CheckNetworkAsync(CancellationToken token)
+        {
+            try
+            {
+                return await trainings.CheckCpuAsync(token);
+            }
+            catch (InvalidInputException e) when (e.Cause == ErrorCauses.MissingLibTorch)
+            {
+                return new DoctorCheck(
+                    "",
+                    true,
+                    "The worker does not include LibTorch, so it trains only boosted trees and linear models."
+                )
+                {
+                    IsWarning = true,
+                };
+            }
+        }
+
         async Task<DoctorCheck> CheckSlotAsync(string device)
         {
             var check = device.StartsWith("cpu:", StringComparison.Ordinal)
-                ? await cpu
+                ? await (await cpu is { IsWarning: true } ? trees : cpu)
                 : await GuardAsync(
                     device,
                     token => trainings.CheckGpuAsync(device, token),
