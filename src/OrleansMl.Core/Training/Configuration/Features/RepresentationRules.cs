@@ -1,7 +1,6 @@
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Training.Configuration.Features;
 
-namespace OrleansMl.Core.Training.Configuration;
+namespace OrleansMl.Core.Training.Configuration.Features;
 
 /// <summary>Rejects inputs and settings that are incompatible with representation learning.</summary>
 internal static class RepresentationRules
