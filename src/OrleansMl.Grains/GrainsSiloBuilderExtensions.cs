@@ -11,7 +11,6 @@ using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Explanations.Perturbation;
-using OrleansMl.Core.Federated;
 using OrleansMl.Core.History;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
@@ -62,7 +61,6 @@ using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Batching;
 using OrleansMl.Services.Serving.Caching;
 using OrleansMl.Services.Serving.Explanations;
-using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Recommendations;
@@ -133,8 +131,6 @@ public static class GrainsSiloBuilderExtensions
 
         services.AddSingleton<ModelComparer>();
         services.AddSingleton<ComparedVersions>();
-        services.AddSingleton<ForecastScorer>();
-        services.AddSingleton<ForecastComparer>();
         services.AddSingleton<CanaryRollout>();
         services.AddSingleton<ServedCalls>();
         services.AddSingleton<ModelReports>();
@@ -298,12 +294,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<ExplanationOptions>(ExplanationOptions.Section);
         services.AddSingleton<WatchProfiles>();
         services.AddSingleton<IExplanationReferences>(p => p.GetRequiredService<WatchProfiles>());
-        services.AddSingleton<SeriesHistories>();
-        services.AddSingleton(p => new Lazy<SeriesHistories>(
-            p.GetRequiredService<SeriesHistories>
-        ));
-        services.AddSingleton<ForecastService>();
-        services.AddSingleton<RecommendationService>();
+        services.AddForecasts().AddRecommendations();
         services.AddSingleton<TreeExplainer>();
         services.AddSingleton<InputSplitters>();
         services.AddSingleton<ModelExplainer>();

@@ -6,12 +6,13 @@ using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Events;
 using OrleansMl.Services.Scoring;
-using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Caching;
 using OrleansMl.Services.Serving.Pipelines;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Serving.Stages;
+using OrleansMl.Services.Serving.Tasks;
 using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services;
@@ -43,6 +44,8 @@ public static class ServingServiceCollectionExtensions
             .AddSingleton<ResponseCache>()
             .AddSingleton<PredictionMetrics>()
             .AddSingleton<IInferenceObserver, RejectionMetrics>()
+            .AddSingleton<TaskRuntimes>()
+            .AddSingleton<RequestStages>()
             .AddSingleton<ModelPredictor>()
             .AddSingleton<PipelinePlans>()
             .AddSingleton<SubscriptionVersions>()

@@ -70,9 +70,9 @@ internal sealed class TaskEvaluation(CliSession session, ModelVersionSnapshot ve
 
         // Without test rows, a forecast is scored on its backtest or on later values, which the notes name.
         var lacksSplit =
-            TaskRegistry.Of(version.Signature).ReadsHistory
-            && split == "test"
-            && version.Evaluations.All(each => each.Split != split);
+            split == "test"
+            && TaskRegistry.Of(version.Signature).Windows?.HasOnlyBacktest(version.Evaluations)
+                is true;
         if (lacksSplit && result.Dataset == version.Lineage.Dataset)
             reportedSplit = "cross_validation";
 

@@ -20,9 +20,8 @@ public static class ComparedEvaluations
     {
         ArgumentNullException.ThrowIfNull(lineage);
         ArgumentNullException.ThrowIfNull(champion);
-        var task = TaskRegistry.Of(signature);
-        if (task.ReadsHistory)
-            return task.NeedsRescoring(evaluations, champion.Evaluations);
+        if (TaskRegistry.Of(signature).Windows is { } windows)
+            return windows.NeedsRescoring(evaluations, champion.Evaluations);
 
         // An online version's scores describe its events, and newer versions arrive faster than they could be compared.
         return lineage.Dataset is not null

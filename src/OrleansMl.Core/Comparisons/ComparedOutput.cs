@@ -119,7 +119,7 @@ internal sealed record ComparedOutput(
                         : signature
                 )
                 {
-                    Evaluator = task is { IsNamed: true, ReadsHistory: false }
+                    Evaluator = task is { IsNamed: true, Windows: null }
                         ? task.CreateEvaluator(signature)
                         : null,
                     Context = context,

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons.Rows;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Comparisons;
 
@@ -26,8 +25,7 @@ internal sealed class NoRegressionRule(
         {
             IsUpdate = TrainedVersion.Of(candidate).IsUpdate,
             HasPartialServedTest =
-                TrainedVersion.Of(served).IsUpdate
-                && TaskRegistry.Of(served.Signature).HasOwnUpdates,
+                TrainedVersion.Of(served).IsUpdate && StoredScoreCheck.IsUpdatedByItsTask(served),
             DiscardsLearning =
                 VersionKinds.LearnedOutsideDataset(served)
                 && !VersionKinds.LearnedOutsideDataset(candidate)

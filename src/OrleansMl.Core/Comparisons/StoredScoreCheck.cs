@@ -56,8 +56,8 @@ public sealed record StoredScoreCheck(
             TrainedVersion.Of(Candidate).IsUpdate
             || HasOtherWeights
             || (
-                TaskRegistry.Of(Candidate.Signature) is { ReadsHistory: true } task
-                && task.NeedsRescoring(Candidate.Evaluations, Served.Evaluations)
+                TaskRegistry.Of(Candidate.Signature).Windows is { } windows
+                && windows.NeedsRescoring(Candidate.Evaluations, Served.Evaluations)
             )
         );
 
@@ -182,13 +182,19 @@ public sealed record StoredScoreCheck(
             return (interval.High - interval.Low) / 2;
 
         var loss = metric.LossIn(scores.Metrics);
-        var deviation = metric.IsLowerBetter ? Math.Abs(loss) : Math.Sqrt(loss * (1 - loss));
+        var deviation =
+            metric.Scale is MetricScale.Fraction ? Math.Sqrt(loss * (1 - loss)) : Math.Abs(loss);
         return StandardErrorsPerMargin * deviation / Math.Sqrt(scores.Examples);
     }
 
+    /// <summary>Returns whether a named task continues such versions with its own trainer, which scores only a part of the new rows.</summary>
+    internal static bool IsUpdatedByItsTask(ModelVersionSnapshot version) =>
+        TaskRegistry.Of(version.Signature) is { IsNamed: true } task
+        && task.Supports(TaskCapability.Updates);
+
     private static bool IsScoredOnOneBatch(ModelVersionSnapshot version) =>
         TrainedVersion.Of(version).IsUpdate
-        || (version.Lineage.Parent is not null && TaskRegistry.Of(version.Signature).HasOwnUpdates);
+        || (version.Lineage.Parent is not null && IsUpdatedByItsTask(version));
 
     private string? FindBaselineFailure(
         Evaluation own,
@@ -234,7 +240,7 @@ public sealed record StoredScoreCheck(
             && (
                 NeedsSameRows
                 || IsScoredOnOneBatch(Candidate)
-                || (IsScoredOnOneBatch(Served) && TaskRegistry.Of(Served.Signature).HasOwnUpdates)
+                || (IsScoredOnOneBatch(Served) && IsUpdatedByItsTask(Served))
                 || LeadOf(own, metric) >= LeadOf(served, metric) - leadMargin
             )
         )

@@ -26,7 +26,7 @@ internal sealed class SharedOutput
         var output = Choose(signature, target);
         if (
             output is null
-            || TaskRegistry.Of(signature).ReadsHistory
+            || !TaskRegistry.Of(signature).Supports(TaskCapability.Corrections)
             || signature.Objective is not null
         )
             throw Unsupported(

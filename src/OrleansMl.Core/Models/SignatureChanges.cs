@@ -1,5 +1,4 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Models.Forecasts;
 
 namespace OrleansMl.Core.Models;
 
@@ -17,8 +16,8 @@ public static class SignatureChanges
         ArgumentNullException.ThrowIfNull(served);
         ArgumentNullException.ThrowIfNull(next);
 
-        served = ForecastSignatures.WithoutHistory(served);
-        next = ForecastSignatures.WithoutHistory(next);
+        served = SignatureRegistry.ForCallers(served);
+        next = SignatureRegistry.ForCallers(next);
         return served
             .Inputs.Select(input => OfInput(input, Named(next.Inputs, input.Name)))
             .Concat(next.Inputs.Select(input => OfAdded(input, Named(served.Inputs, input.Name))))
@@ -28,7 +27,7 @@ public static class SignatureChanges
                     OfImportedColumns(input, Named(next.Inputs, input.Name))
                 )
             )
-            .Append(ForecastSignatures.FindChange(served, next))
+            .Append(SignatureRegistry.FindChange(served, next))
             .Append(OfClasses(served.ClassLabels, next.ClassLabels))
             .Concat(
                 served.Outputs.Select(output => OfOutput(output, Named(next.Outputs, output.Name)))

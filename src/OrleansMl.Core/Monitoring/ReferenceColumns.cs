@@ -6,7 +6,6 @@ using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Core.Training.Tasks.Anomalies;
 
 namespace OrleansMl.Core.Monitoring;
 
@@ -65,14 +64,17 @@ internal sealed class ReferenceColumns
             : null;
 
     /// <summary>Whether the version flags anomalies.</summary>
-    public bool FlagsAnomalies => TaskRegistry.Of(_version.Signature) is AnomalyTask;
+    public bool FlagsAnomalies =>
+        TaskRegistry
+            .Of(_version.Signature)
+            .Metrics.Any(metric => metric.Name is MetricNames.AnomalyRate);
 
     /// <summary>Returns how many reference rows an anomaly model flagged and how many it did not; zeros if that is unknown.</summary>
     public List<(string Value, long Count)> CountFlags()
     {
         var evaluation = _version.Evaluations.FirstOrDefault(each => each.Split == _predictedSplit);
         var rows = evaluation?.Examples ?? 0;
-        var rate = evaluation?.Metrics.GetValueOrDefault(AnomalyTask.Rate.Name) ?? 0;
+        var rate = evaluation?.Metrics.GetValueOrDefault(MetricNames.AnomalyRate) ?? 0;
         var flagged = (long)Math.Round(rate * rows);
         return [("false", rows - flagged), ("true", flagged)];
     }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Retraining;
 
@@ -20,7 +21,7 @@ public sealed record TopicTask(
     /// <summary>Returns null if the version does not learn from a topic.</summary>
     public static TopicTask? Find(ModelVersionSnapshot version) =>
         ReadConfig(version) is { } config
-        && config.Task!.FindView(config) is { Topic: { } topic } view
+        && config.Task!.Views!.Of(config) is { Topic: { } topic } view
             ? new(version, config, topic, view.Name)
             : null;
 
@@ -36,8 +37,8 @@ public sealed record TopicTask(
 
     private static TrainingConfig? ReadConfig(ModelVersionSnapshot version) =>
         version.Lineage is { Dataset: not null, Bundle: null }
-        && TrainedVersion.Of(version).Config is { } config
-        && config.Task is { HasOwnUpdates: true, HasOwnView: true }
+        && TrainedVersion.Of(version).Config is { Task: { Views: not null } task } config
+        && task.Supports(TaskCapability.Updates)
             ? config
             : null;
 }

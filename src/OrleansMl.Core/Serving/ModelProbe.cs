@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Tensors;
-using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Serving;
 
@@ -60,10 +60,10 @@ public sealed record ModelProbe(
         var known = new ProbeValues(metadata, seed: 1);
         rejection = null;
 
-        // A forecast's history is optional only for callers, because the cluster computes it.
-        var readsHistory = TaskRegistry.Of(session.Signature).ReadsHistory;
         var inputs = session
-            .Signature.Inputs.Where(input => readsHistory || !input.Optional)
+            .Signature.Inputs.Where(input =>
+                !input.Optional || SignatureRegistry.IsComputed(session.Signature, input)
+            )
             .ToList();
         var shapes = new ProbeShapes(session.Signature);
         var tried = new HashSet<string>();

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Tasks.Rankings;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -37,7 +37,7 @@ internal static class QueryRows
         Func<string, double, string?> nameOf
     )
     {
-        if (plan.Model.Heads is not [{ Task: RankingPlan ranking }])
+        if (plan.Model.Heads is not [{ Task: IRelevanceGrades ranking }])
             return;
 
         var large = QueriesOf(tables.Train)
@@ -59,7 +59,7 @@ internal static class QueryRows
     /// <summary>Returns notes on the queries that distort a ranking's scores.</summary>
     public static IEnumerable<string> Notes(TrainingPlan plan, TrainingTables tables)
     {
-        if (plan.Model.Heads is not [{ Task: RankingPlan ranking }])
+        if (plan.Model.Heads is not [{ Task: IRelevanceGrades ranking }])
             yield break;
 
         var trained = QueriesOf(tables.Train).ToHashSet();

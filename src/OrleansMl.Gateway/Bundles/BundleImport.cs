@@ -13,14 +13,13 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
-using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Bundles;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
-using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Gateway.Bundles;
 
@@ -33,7 +32,7 @@ internal sealed class BundleImport(
     IArtifactStore store,
     ProjectStorage quota,
     BundledFeatures features,
-    SeriesHistories histories,
+    TaskRuntimes tasks,
     ModelRoutes routes,
     IBundleUpgrade upgrade,
     UnpackedBundle bundle,
@@ -132,24 +131,27 @@ internal sealed class BundleImport(
             entry.Suffix.Length == 0 ? model : $"{model}-{entry.Suffix}";
     }
 
-    private static bool ReadsHistory(BundleEntry entry) =>
-        entry.Version.Pipeline is null && TaskRegistry.Of(entry.Version.Signature).ReadsHistory;
+    private IServedHistory? FindHistory(BundleEntry entry) =>
+        entry.Version.Pipeline is null ? tasks.Of(entry.Version.Signature).History : null;
 
     private async Task RequireHistoryAsync(DatasetVersionId dataset)
     {
-        var forecasts = bundle.Manifest.Versions.Where(ReadsHistory).ToList();
-        if (forecasts.Count == 0)
+        var readers = bundle
+            .Manifest.Versions.Where(entry => FindHistory(entry) is not null)
+            .ToList();
+        if (readers.Count == 0)
             throw new InvalidInputException(
                 "dataset: only a forecast reads a dataset, and the bundle has none. It brings its own drift reference, so remove this option."
             );
 
-        foreach (var version in forecasts.Select(entry => entry.Version))
-            await histories.RequireReadableAsync(
-                version.Id,
-                bundle.Paths[version.Onnx],
-                dataset,
-                Aborted
-            );
+        foreach (var entry in readers)
+            await FindHistory(entry)!
+                .RequireReadableAsync(
+                    entry.Version.Id,
+                    bundle.Paths[entry.Version.Onnx],
+                    dataset,
+                    Aborted
+                );
     }
 
     private async Task RequireTargetAsync(string name, BundleEntry entry)
@@ -197,7 +199,7 @@ internal sealed class BundleImport(
         var source = entry.Version;
         var policy = entry.Policy is null ? null : PortablePolicy.Of(entry.Policy);
         List<string> notes = [.. entry.Notes];
-        if (ReadsHistory(entry) && history is null)
+        if (FindHistory(entry) is not null && history is null)
             notes.Add(NoHistory);
         if (policy is not null)
             notes.Add(
@@ -221,7 +223,7 @@ internal sealed class BundleImport(
             RowClass = source.RowClass,
             Lineage = LineageOf(source, TargetOf(name, entry)) with
             {
-                Dataset = ReadsHistory(entry) ? history : null,
+                Dataset = FindHistory(entry) is not null ? history : null,
             },
             Evaluations = source.Evaluations,
             Warnings = source.Warnings,

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Monitoring;
@@ -61,7 +62,7 @@ internal sealed partial class ModelWatchGrain
             )
                 yield return (
                     version,
-                    new LiveMetric { Name = QualityMeasures.AnomalyRate, Value = rate }
+                    new LiveMetric { Name = MetricNames.AnomalyRate, Value = rate }
                 );
         }
     }

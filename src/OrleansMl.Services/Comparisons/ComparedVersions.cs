@@ -9,7 +9,6 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Services.Comparisons.Forecasts;
 using OrleansMl.Services.Comparisons.Shards;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
@@ -20,7 +19,7 @@ namespace OrleansMl.Services.Comparisons;
 public sealed class ComparedVersions(
     IGrainFactory grains,
     ModelComparer comparer,
-    ForecastComparer forecasts,
+    IEnumerable<IVersionScorer> scorers,
     ILocalArtifacts artifacts,
     IRoundEvaluator? evaluator = null
 )
@@ -72,9 +71,9 @@ public sealed class ComparedVersions(
             throw new InvalidInputException(
                 $"split: '{EvaluateDocument.NewRows}' is not available for forecasts, or for models that compute their own loss. Choose another split."
             );
-        if (ForecastComparer.Covers(models))
+        if (FindScorer(models) is { } scorer)
         {
-            rows = await forecasts.ChooseRowsAsync(models, rows, document, cancellationToken);
+            rows = await scorer.ChooseRowsAsync(models, rows, document, cancellationToken);
             found[^1] = LineageNodeIds.Of(rows.Id);
             return found;
         }
@@ -97,15 +96,15 @@ public sealed class ComparedVersions(
     internal ComparedVersions WithModel(
         string path,
         Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
-    ) => new(grains, comparer.WithModel(model), forecasts, artifacts, evaluator) { File = path };
+    ) => new(grains, comparer.WithModel(model), scorers, artifacts, evaluator) { File = path };
 
     /// <inheritdoc cref="ModelComparer.InTask"/>
     internal ComparedVersions InTask(ComparisonTask task, ISlotModels? slot = null) =>
-        new(grains, comparer.InTask(task, slot), forecasts, artifacts, evaluator);
+        new(grains, comparer.InTask(task, slot), scorers, artifacts, evaluator);
 
     /// <summary>Returns whether comparisons score a version's served predictions, and can therefore choose any rows.</summary>
     internal static bool IsScoredByRow(ModelVersionSnapshot model) =>
-        TaskRegistry.Of(model.Signature) is { ReadsHistory: false } and not GraphTask;
+        TaskRegistry.Of(model.Signature) is { Windows: null } and not GraphTask;
 
     /// <summary>Returns the model versions among the results of <see cref="FindAsync"/>.</summary>
     internal static IEnumerable<ModelVersionId> ModelsOf(IReadOnlyList<string> found) =>
@@ -124,8 +123,8 @@ public sealed class ComparedVersions(
     )
     {
         var (models, rows) = await LoadAsync(found, cancellationToken);
-        if (ForecastComparer.Covers(models))
-            return await forecasts.CompareAsync(models, rows, document, report, cancellationToken);
+        if (FindScorer(models) is { } scorer)
+            return await scorer.CompareAsync(models, rows, document, report, cancellationToken);
 
         var objectives = new ObjectiveComparer(comparer, artifacts, evaluator, File);
         if (
@@ -190,7 +189,7 @@ public sealed class ComparedVersions(
             )
         )
             return null;
-        if (!ForecastComparer.Covers([candidate]))
+        if (FindScorer([candidate]) is not { } scorer)
             return await PairAsync(candidate, champion, dataset, split, cancellationToken);
 
         var document = new EvaluateDocument
@@ -201,13 +200,16 @@ public sealed class ComparedVersions(
         };
         var found = await FindAsync(document, PromotionPolicy.ChampionAlias, cancellationToken);
         var (models, rows) = await LoadAsync(found, cancellationToken);
-        return await forecasts.RescoreAsync(
+        return await scorer.RescoreAsync(
             models,
             rows,
             metrics.Select(metric => metric.Split),
             cancellationToken
         );
     }
+
+    private IVersionScorer? FindScorer(List<ModelVersionSnapshot> models) =>
+        scorers.FirstOrDefault(scorer => models.TrueForAll(scorer.Covers));
 
     private async Task<PairedEvaluations?> PairAsync(
         ModelVersionSnapshot candidate,

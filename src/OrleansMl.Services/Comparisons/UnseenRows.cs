@@ -91,10 +91,7 @@ internal static class UnseenRows
         if (model.Lineage.Dataset is not { } trained || trained.Name != rows.Id.Name)
             return null;
 
-        if (
-            TaskRegistry.Of(model.Signature).ReadsHistory
-            && !model.Evaluations.Any(each => each.Split == "test")
-        )
+        if (TaskRegistry.Of(model.Signature).Windows?.HasOnlyBacktest(model.Evaluations) is true)
             return $"{model.Id} forecasts, and was trained on all rows of {trained}, so its scores on those rows are too optimistic. Import the dataset with --time and a test split.";
 
         if (ComparedRows.MayRepeatLearnedRows(model, rows))

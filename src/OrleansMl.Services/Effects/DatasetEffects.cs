@@ -6,8 +6,8 @@ using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Deletion.Planning;
-using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Services.Effects;
 
@@ -16,7 +16,7 @@ internal sealed class DatasetEffects(
     IGrainFactory grains,
     ResourceUsers users,
     ModelSignatures signatures,
-    SeriesHistories histories
+    TaskRuntimes tasks
 )
 {
     private const int MaxListedColumns = 5;
@@ -114,16 +114,17 @@ internal sealed class DatasetEffects(
     )
     {
         var version = new ModelVersionId(model.Whole().Name, model.Version()!.Value);
-        if (!TaskRegistry.Of(await signatures.GetAsync(version, cancellationToken)).ReadsHistory)
+        var task = TaskRegistry.Of(await signatures.GetAsync(version, cancellationToken));
+        if (tasks.Of(task).History is not { } history)
             return null;
 
-        var forecast = new Dependent($"forecast '{version}'", model);
-        var effect = await histories.PreviewAsync(version, candidate, cancellationToken);
+        var reader = new Dependent($"{task.Key} '{version}'", model);
+        var effect = await history.PreviewAsync(version, candidate, cancellationToken);
         var notes = string.Join(' ', effect.Notes);
         if (!effect.Follows)
-            return Effect.Stays(forecast, notes);
+            return Effect.Stays(reader, notes);
         return notes.Length == 0
-            ? Effect.Follows(forecast, "It continues from the new rows.")
-            : Effect.AtRisk(forecast, notes);
+            ? Effect.Follows(reader, "It continues from the new rows.")
+            : Effect.AtRisk(reader, notes);
     }
 }

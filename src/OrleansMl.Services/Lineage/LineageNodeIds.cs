@@ -141,7 +141,7 @@ public static class LineageNodeIds
                 ? Derivations.HashOf([operation, $"{version.Onnx}", .. inputs])
                 : HashOfTraining(lineage.Config ?? "", inputs),
             // Other versions depend on their views through the rows that were joined with them.
-            Inputs = TaskRegistry.Of(version.Signature).HasOwnView
+            Inputs = TaskRegistry.Of(version.Signature).Views is not null
                 ? [.. inputs.Union(views)]
                 : inputs,
             By = lineage.Run is { } run ? $"run/{run}" : version.RegisteredBy,

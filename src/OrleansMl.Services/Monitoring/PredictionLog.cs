@@ -3,7 +3,6 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
@@ -11,12 +10,12 @@ using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Serving.Forecasts;
+using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Serving;
-using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Services.Monitoring;
 
@@ -30,7 +29,7 @@ internal sealed partial class PredictionLog(
     PendingPredictions pending,
     PredictionLosses losses,
     QualityReader qualities,
-    Lazy<SeriesHistories> histories,
+    TaskRuntimes tasks,
     IOptions<WatchOptions> options,
     TimeProvider time,
     ILogger<PredictionLog> logger,
@@ -76,7 +75,7 @@ internal sealed partial class PredictionLog(
         if (outputs.Length == 0)
             return;
 
-        var context = ForecastContext.Of(request);
+        var context = PredictionContext.Find(request);
         var retraining = QualityPolicies.RetrainingOf(route.Snapshot.Serving.Policy);
         var bytes =
             (context?.Bytes ?? 0)
@@ -340,7 +339,14 @@ internal sealed partial class PredictionLog(
         var newest = predictions.MaxBy(waiting => waiting.Serving.Revision)!.Serving.Policy;
         if (QualityPolicies.Of(newest) is not { } policy)
             return;
-        var scales = new Lazy<ServedScales>(() => new(histories.Value, predictions[^1].Model));
+        var annotators = predictions
+            .Select(waiting => waiting.Context?.Descriptor)
+            .OfType<TaskDescriptor>()
+            .Distinct()
+            .ToDictionary(
+                task => task,
+                task => tasks.Of(task).CreateAnnotator(predictions[^1].Model)
+            );
         var evaluators = await qualities.FindEvaluatorsAsync(
             model,
             predictions.Select(waiting => waiting.Version.Version),
@@ -353,8 +359,8 @@ internal sealed partial class PredictionLog(
                 continue;
 
             var values = evaluator.Decode(waiting.Outputs.Read());
-            if (waiting.Context is { } context)
-                values = await scales.Value.AddToAsync(
+            if (waiting.Context is { } context && annotators[context.Descriptor] is { } annotator)
+                values = await annotator.AddToAsync(
                     values,
                     context,
                     waiting.Version,

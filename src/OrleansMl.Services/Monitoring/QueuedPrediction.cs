@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Serving.Forecasts;
+using OrleansMl.Core.Serving.Prediction;
 
 namespace OrleansMl.Services.Monitoring;
 
@@ -12,7 +12,7 @@ internal sealed record QueuedPrediction(
     string Reference,
     ServingPolicySnapshot Serving,
     ModelSnapshot Model,
-    ForecastContext? Context,
+    PredictionContext? Context,
     TensorCopy Outputs,
     int Rows,
     long Bytes

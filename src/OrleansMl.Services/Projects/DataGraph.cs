@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Training.Tasks.Recommendations;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Services.Projects;
@@ -110,7 +110,7 @@ internal sealed class DataGraph(
     /// <summary>Returns the recommenders whose histories a view holds.</summary>
     public async Task<HashSet<string>> FindRecommendersAsync(FeatureViewSummary view)
     {
-        if (!view.Features.Contains(RecommendationPlan.HistoryInput))
+        if (!TaskViewSources.CanRead(view.Features))
             return [];
 
         // Other models depend on a view through the rows that were joined with it.
@@ -150,7 +150,7 @@ internal sealed class DataGraph(
         );
 
     private static string? CreatorOf(FeatureViewSummary view) =>
-        HistoryView.FindModel(view.Name, view.Description);
+        TaskViewSources.FindModel(view.Name, view.Description);
 
     private static string? ModelOf(string node) =>
         LineageNodeIds.ResourceOf(node) is (ResourceKind.Model, var name) ? name : null;

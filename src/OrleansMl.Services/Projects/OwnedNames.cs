@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Tasks.Recommendations;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Services.Projects;
 
@@ -18,7 +18,7 @@ internal static class OwnedNames
                 ResourceUses.RequestLogOf(model),
                 TrainingConfig.JoinedDatasetOf(model),
             ],
-            ResourceKind.FeatureView => [HistoryView.NameOf(model)],
+            ResourceKind.FeatureView => [.. TaskViewSources.NamesOf(model)],
             _ => [],
         };
 

@@ -13,7 +13,6 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Comparisons;
-using OrleansMl.Services.Comparisons.Forecasts;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Training;
@@ -24,7 +23,7 @@ namespace OrleansMl.Services.Reports;
 internal sealed partial class ReportBuilder(
     IEnumerable<IReportSection> sections,
     ReportDataLoader loader,
-    ForecastScorer forecasts,
+    IEnumerable<IVersionScorer> scorers,
     IGrainFactory grains,
     TrainingSlots slots,
     ILocalArtifacts artifacts,
@@ -81,7 +80,7 @@ internal sealed partial class ReportBuilder(
                 context,
                 general,
                 loader,
-                forecasts,
+                scorers,
                 runtime
             );
             context = context with { Task = await scoring.ScoreAsync(onnx.Path) };

@@ -11,8 +11,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Objectives;
-using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Services.Comparisons.Forecasts;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Reports;
@@ -24,7 +23,7 @@ internal sealed class TaskScoring(
     ReportContext context,
     SectionWriter general,
     ReportDataLoader loader,
-    ForecastScorer forecasts,
+    IEnumerable<IVersionScorer> scorers,
     IInferenceEngine engine
 ) : IDisposable
 {
@@ -56,10 +55,9 @@ internal sealed class TaskScoring(
     /// <param name="onnx">The path of the version's file.</param>
     public Task<TaskRows> ScoreAsync(string onnx)
     {
-        var signature = subject.Version.Signature;
-        if (TaskRegistry.Of(signature).ReadsHistory)
-            return ScoreForecastsAsync();
-        return TaskColumns.IsScoredInGraph(signature)
+        if (scorers.FirstOrDefault(each => each.Covers(subject.Version)) is { } scorer)
+            return ScoreWithAsync(scorer);
+        return TaskColumns.IsScoredInGraph(subject.Version.Signature)
             ? ScoreInGraphAsync()
             : ScoreServedAsync(onnx);
     }
@@ -217,29 +215,27 @@ internal sealed class TaskScoring(
         }
     }
 
-    private async Task<TaskRows> ScoreForecastsAsync()
+    private async Task<TaskRows> ScoreWithAsync(IVersionScorer scorer)
     {
-        var scored = await forecasts.ScoreAsync(
+        var scored = await scorer.ScoreAsync(
             subject.Version,
             subject.Dataset!,
-            context.Options.Split ?? "test",
-            permute: true,
+            context.Options.Split,
             context.Stop
         );
-        Selection = new(scored.Split, scored.IsHeldOut, MembershipObstacle: null);
-        general.AddNote(scored.Note);
-        foreach (var warning in scored.Warnings)
-            general.AddNote(warning);
+        Selection = new(scored.Evaluation.Split, scored.IsHeldOut, MembershipObstacle: null);
+        foreach (var note in scored.Notes)
+            general.AddNote(note);
 
-        var scores = new UnitScores(scored.Evaluator, scored.Rows);
+        var scores = scored.Scores;
         var rows = new ReportRows
         {
             Schema = scored.Schema,
             Columns = scored.Columns,
-            Targets = new double[scored.Rows.Count],
-            RowNumbers = new long[scored.Rows.Count],
+            Targets = new double[scores.Rows.Count],
+            RowNumbers = new long[scores.Rows.Count],
         };
-        return new(rows, scores, await DedicatedThread.RunAsync(scored.ToEvaluation, context.Stop))
+        return new(rows, scores, scored.Evaluation)
         {
             Unsliced = _columns.Names,
             Shuffle = () =>

@@ -5,7 +5,7 @@ using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Serving.Sequences;
-using OrleansMl.Core.Training.Tasks.Recommendations;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Serving;
@@ -25,7 +25,7 @@ public static class ServingPolicyChecks
             .. SequencePolicyChecks.Problems(policy.Sequences),
             .. WatchPolicyChecks.Problems(policy.Watch),
             .. RetrainingPolicyChecks.Problems(policy.Retraining),
-            .. WithdrawnItems.Problems(policy.Withdrawn),
+            .. TaskRegistry.All.SelectMany(task => task.CheckPolicy(policy)),
             .. LimitPolicyChecks.ProblemsOfModel(policy.Limits),
             .. policy.Device is { } device && !Enum.IsDefined(device)
                 ? [$"device: expected auto, cpu, cuda or webgpu, got {device}."]

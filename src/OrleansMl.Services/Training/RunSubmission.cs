@@ -175,7 +175,7 @@ public sealed class RunSubmission(
                 config
                     is { Refit: true }
                         or { Rows: TrainingRowScope.New }
-                        or { Task.HasOwnView: true }
+                        or { Task.Views: not null }
                 && config.Source != yaml
                     ? yaml
                     : null,

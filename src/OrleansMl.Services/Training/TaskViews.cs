@@ -10,7 +10,6 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Features;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
 
@@ -82,7 +81,7 @@ public sealed class TaskViews(
     {
         // Planning reports a missing dataset.
         if (
-            config.Task?.FindView(config) is not { } view
+            config.Task?.Views?.Of(config) is not { } view
             || await grains
                 .GetGrain<IDatasetGrain>(config.Dataset.Name)
                 .DescribeVersionAsync(config.Dataset.Version, cancellationToken)

@@ -98,7 +98,7 @@ public sealed class ReportGrainTests(SharedCluster shared) : IClassFixture<Share
         var builder = new ReportBuilder(
             sections,
             loader: null!,
-            forecasts: null!,
+            scorers: [],
             _cluster.Grains,
             slots: null!,
             _cluster.Engine,

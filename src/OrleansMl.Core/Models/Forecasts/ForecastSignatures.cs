@@ -3,22 +3,19 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Core.Models.Forecasts;
 
 /// <summary>A forecast's signature as its callers see it.</summary>
-public static class ForecastSignatures
+internal sealed class ForecastSignatures : ISignatureRules
 {
-    /// <summary>Removes the input that the cluster computes for a forecast, whose name and width vary between versions. Other signatures stay.</summary>
-    public static ModelSignature WithoutHistory(ModelSignature signature) =>
-        signature.Horizon is null
-            ? signature
-            : signature with
-            {
-                Inputs = [.. signature.Inputs.SkipLast(1)],
-            };
+    public bool AppliesTo(ModelSignature signature) => signature.Horizon is not null;
 
-    /// <summary>Describes why a newer forecast would reject times that the served one accepts; otherwise null.</summary>
-    public static string? FindChange(ModelSignature served, ModelSignature next)
+    // The last input is the history.
+    public ModelSignature ForCallers(ModelSignature signature) =>
+        signature with
+        {
+            Inputs = [.. signature.Inputs.SkipLast(1)],
+        };
+
+    public string? FindChange(ModelSignature served, ModelSignature next)
     {
-        if (served.Horizon is null)
-            return null;
         if (next.Horizon is null)
             return "is not a forecast";
         if (

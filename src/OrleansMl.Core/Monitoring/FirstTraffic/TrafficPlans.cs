@@ -20,7 +20,10 @@ public static class TrafficPlans
         WatchPolicy policy
     )
     {
-        if (profile.Sampling is not null || TaskRegistry.Of(version.Signature).ReadsHistory)
+        if (
+            profile.Sampling is not null
+            || !TaskRegistry.Of(version.Signature).Supports(TaskCapability.RowSamples)
+        )
             return profile;
 
         var monitored = profile

@@ -44,8 +44,10 @@ public sealed record SamplePlan(
         DatasetManifest? reference
     )
     {
-        // A forecast's request covers a few series and steps, unlike any block of its dataset.
-        if (reference is not { Shards.Count: > 0 } || TaskRegistry.Of(signature).ReadsHistory)
+        if (
+            reference is not { Shards.Count: > 0 }
+            || !TaskRegistry.Of(signature).Supports(TaskCapability.RowSamples)
+        )
             return null;
 
         var tensors = expanded

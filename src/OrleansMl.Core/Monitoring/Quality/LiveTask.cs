@@ -116,7 +116,7 @@ public sealed class LiveTask(ModelVersionSnapshot version)
     /// <summary>Returns why the version has no such live metric, or null.</summary>
     public string? CheckMetric(string name)
     {
-        var steps = TaskRegistry.Of(version.Signature).CountSteps(version.Signature);
+        var steps = Evaluator.Steps;
         if (steps > 0 && QualityText.ParseStep(name) is { Step: var step })
             return step >= 1 && step <= steps
                 ? null

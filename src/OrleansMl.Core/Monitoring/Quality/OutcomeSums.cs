@@ -1,7 +1,5 @@
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Classification;
-using OrleansMl.Core.Training.Tasks.Forecasts;
-using OrleansMl.Core.Training.Tasks.Regression;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -53,7 +51,7 @@ public static class OutcomeSums
             if (evaluator is ClassificationEvaluator)
                 AddClass(sums, predicted, predicted.MatchClass(truth.AsText()!));
             else if (
-                evaluator is RegressionEvaluator or ForecastEvaluator
+                evaluator.PredictsAmounts
                 && truth.AsNumber() is { } actual
                 && predicted.Number is { } number
             )

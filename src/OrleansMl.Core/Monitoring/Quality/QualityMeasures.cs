@@ -3,10 +3,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Core.Training.Tasks.Anomalies;
 using OrleansMl.Core.Training.Tasks.Classification;
-using OrleansMl.Core.Training.Tasks.Forecasts;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 
@@ -24,8 +21,6 @@ public static class QualityMeasures
         [WatchMeasure.MeanAbsoluteError] = MetricNames.MeanAbsoluteError,
         [WatchMeasure.RootMeanSquareError] = MetricNames.RootMeanSquaredError,
     };
-
-    public static string AnomalyRate => AnomalyTask.Rate.Name;
 
     /// <summary>Checks whether a measure is a model-wide quality metric computed from ground truth.</summary>
     public static bool IsQuality(WatchMeasure measure) => Names.ContainsKey(measure);
@@ -112,17 +107,14 @@ public static class QualityMeasures
     public static bool? IsLowerBetter(string name)
     {
         var metric = QualityText.ParseStep(name)?.Metric ?? name;
-        if (
-            metric is ForecastEvaluator.Bias or MetricNames.Covered
-            || metric == ForecastTask.Coverage.Name
-            || metric == AnomalyRate
-        )
-            return null;
-
-        return metric is ClassificationEvaluator.Brier or ClassificationEvaluator.CalibrationError
-            || CommonMetrics
-                .All.Concat(TaskRegistry.OwnMetrics)
-                .Any(each => each.Name == metric && each.IsLowerBetter);
+        return MetricCatalog.Named(metric)?.Target switch
+        {
+            MetricTarget.Nominal => null,
+            MetricTarget.Minimum => true,
+            _ => metric
+                is ClassificationEvaluator.Brier
+                    or ClassificationEvaluator.CalibrationError,
+        };
     }
 
     /// <summary>Returns the variance that treats each request of a canary's step as one unit; 0 if they are too few.</summary>
@@ -175,7 +167,9 @@ public static class QualityMeasures
             name is ClassificationEvaluator.Brier
                 ? double.PositiveInfinity
                 : MetricCatalog.RangeOf(name).Max;
-        var min = name is ForecastEvaluator.Bias ? double.NegativeInfinity : 0;
+        var min = MetricCatalog.Named(name) is { Scale: MetricScale.Difference }
+            ? double.NegativeInfinity
+            : 0;
         return metric with
         {
             Low = Math.Max(min, estimate.Value - half),

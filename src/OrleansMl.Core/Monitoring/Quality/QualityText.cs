@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Core.Training.Tasks.Forecasts;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;
@@ -14,11 +13,7 @@ public static class QualityText
     /// <summary>Splits a name such as <c>mase_at_3</c>; null unless it is the metric of a forecast's step.</summary>
     public static (string Metric, int Step)? ParseStep(string name) =>
         name.Split("_at_") is [var metric, var suffix]
-        && (
-            metric is MetricNames.MeanAbsoluteError
-            || metric == ForecastTask.Mase.Name
-            || metric == ForecastTask.Coverage.Name
-        )
+        && MetricCatalog.Named(metric) is { HasSteps: true }
         && int.TryParse(suffix, CultureInfo.InvariantCulture, out var step)
             ? (metric, step)
             : null;

@@ -29,7 +29,7 @@ internal sealed record ReportTarget(
             return $"{version.Id} is a pipeline; request a report on each of its models instead";
 
         if (TaskRegistry.Of(version.Signature) is { IsNamed: true } task)
-            return task.ReportObstacle;
+            return task.FindObstacle(TaskCapability.Reports);
 
         var outputs = TrainedVersion.Of(version).Outputs;
         if (outputs.Any(output => output.Type is FeatureType.Tags))

@@ -7,8 +7,8 @@ using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Core.Training.Tasks.Anomalies;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Reports.Tasks;
@@ -88,7 +88,7 @@ internal sealed class ServedTask(
 
         // As in training, the flagged fraction also counts the rows without a label.
         var metrics = task.Evaluation.Metrics.ToDictionary();
-        metrics[AnomalyTask.Rate.Name] = predicted.Average(row => all[row]!.Flag is true ? 1 : 0);
+        metrics[MetricNames.AnomalyRate] = predicted.Average(row => all[row]!.Flag is true ? 1 : 0);
         return task with
         {
             Evaluation = task.Evaluation with { Metrics = metrics },

@@ -30,7 +30,7 @@ internal sealed record TaskColumns(string? Label, string? Query)
         var configured = TrainedVersion.Of(version).Config?.Outputs[0];
         var output = version.Signature.Outputs[0];
         var trained = configured?.Column ?? output.Column ?? output.Name;
-        if (task.ReadsHistory || IsScoredInGraph(version.Signature))
+        if (task.Windows is not null || IsScoredInGraph(version.Signature))
             return label is null || label == trained
                 ? new(trained, Query: null)
                 : throw new InvalidInputException(

@@ -1,24 +1,13 @@
-using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Reports.Performance;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Core.Training.Tasks.Anomalies;
-using OrleansMl.Core.Training.Tasks.Forecasts;
 
 namespace OrleansMl.Core.Reports.Tasks;
 
 /// <summary>Reports a named task's metrics with their intervals, and compares them with the baseline's.</summary>
 internal static class TaskPerformance
 {
-    /// <summary>These have a target, so neither direction is better.</summary>
-    private static readonly string[] Undirected =
-    [
-        AnomalyTask.Rate.Name,
-        ForecastTask.Coverage.Name,
-        ForecastEvaluator.Bias,
-    ];
-
     public static void Write(ReportContext context, SectionWriter section)
     {
         var task = context.Task!;
@@ -28,7 +17,9 @@ internal static class TaskPerformance
                 name,
                 MetricCatalog.TitleOf(name),
                 value,
-                Undirected.Contains(name) ? null : MetricNames.HigherIsBetter(name),
+                MetricCatalog.Named(name) is { Target: MetricTarget.Nominal }
+                    ? null
+                    : MetricNames.HigherIsBetter(name),
                 evaluation.ConfidenceIntervals?.GetValueOrDefault(name)
             );
 

@@ -4,7 +4,6 @@ using OrleansMl.Core.Reports.Performance.Slices;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;
-using OrleansMl.Core.Training.Tasks.Anomalies;
 
 namespace OrleansMl.Core.Reports.Tasks;
 
@@ -90,7 +89,9 @@ internal sealed class TaskSlices : ISlicedScores
     private MetricInfo ChooseMetric(int[][] items)
     {
         if (_task.FlagErrors is not null)
-            return HasLabels ? new(MetricNames.Accuracy, "accuracy") : AnomalyTask.Rate;
+            return HasLabels
+                ? new(MetricNames.Accuracy, "accuracy")
+                : MetricCatalog.Named(MetricNames.AnomalyRate)!;
 
         return Evaluator.Deciding.FirstOrDefault(metric =>
             items.Any(item => Estimate(item, metric) is not null)

@@ -17,9 +17,6 @@ namespace OrleansMl.Core.Retraining.Rules;
 /// </summary>
 public static class RuleVersions
 {
-    /// <summary>The alias of the rule version with which a model began.</summary>
-    public const string Alias = "rule";
-
     private const int IrVersion = 8;
     private const int Opset = 17;
 

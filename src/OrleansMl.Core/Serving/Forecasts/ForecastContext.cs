@@ -1,19 +1,19 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Evaluators;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Core.Training.Tasks.Forecasts.Calendars;
 
 namespace OrleansMl.Core.Serving.Forecasts;
 
 /// <summary>The series, origin and step of a request's rows. Scoring needs them, and the outputs do not show them.</summary>
-public sealed class ForecastContext
+public sealed class ForecastContext : PredictionContext
 {
-    // Requests are wire records and the graph fixes the history's layout, so neither has a place for this.
-    private static readonly ConditionalWeakTable<InferenceTensor, ForecastContext> ByHistory = [];
-
     private readonly ForecastRow[] _rows;
 
     private ForecastContext(ForecastPlan plan, ForecastRow[] rows, SeriesTable? sent)
@@ -34,8 +34,9 @@ public sealed class ForecastContext
     /// <summary>The observations behind <see cref="SentHistory"/>, for a shadow to read.</summary>
     public SentObservations? Sent { get; private init; }
 
-    /// <summary>The approximate memory that only this context keeps alive.</summary>
-    public long Bytes =>
+    public override TaskDescriptor Descriptor => TaskRegistry.Get(FeatureType.Forecast);
+
+    public override long Bytes =>
         ((long)_rows.Length * Unsafe.SizeOf<ForecastRow>())
         + ((SentHistory?.Steps ?? 0) * sizeof(double))
         + (Sent?.Bytes ?? 0);
@@ -76,9 +77,9 @@ public sealed class ForecastContext
             if (unusual[i] is { } added)
                 byRow[i] = $"{added} {byRow[i]}".Trim();
         }
-        ByHistory.Add(
+        Attach(
             history,
-            new(plan, located, sent is null ? null : table)
+            new ForecastContext(plan, located, sent is null ? null : table)
             {
                 Sent = sent,
                 Notes = byRow.Any(note => note.Length > 0) ? byRow : null,
@@ -95,10 +96,7 @@ public sealed class ForecastContext
     }
 
     /// <summary>Returns a request's context; null unless the cluster computed a history for it.</summary>
-    public static ForecastContext? Of(InferenceRequest request) =>
-        request.Inputs is [.., var last] && ByHistory.TryGetValue(last, out var context)
-            ? context
-            : null;
+    public static ForecastContext? Of(InferenceRequest request) => Find(request) as ForecastContext;
 
     /// <summary>Adds the history's caveats to the notes of a response. The graph knows only fixed texts.</summary>
     /// <param name="output">The name of the forecast's first output.</param>

@@ -43,9 +43,10 @@ internal static class PlanNotes
                 columns.Peek(input.Column)
                     is { Train: { Minimum: { } least, Maximum: { } most } } column
                 && least == most
-                && (input.Type, config.Outputs[0].Type)
-                    is not
-                    (FeatureType.Number, FeatureType.Anomaly)
+                && (
+                    input.Type is not FeatureType.Number
+                    || config.Task is not { IsUnsupervised: true }
+                )
                 && !InputPlanner.VariesOnlyByFill(input, column)
                 && input.Type is FeatureType.Number or FeatureType.Date
             )

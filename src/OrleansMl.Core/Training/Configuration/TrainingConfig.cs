@@ -444,7 +444,7 @@ public sealed record TrainingConfig : IUsesResources
             yield return ResourceUse.Store(ResourceKind.Dataset, GetJoinedDatasetName());
         foreach (var selection in Features)
             yield return ResourceUse.Read(ResourceKind.FeatureView, selection.View);
-        foreach (var use in Task?.FindView(this)?.GetUses(this) ?? [])
+        foreach (var use in Task?.Views?.Of(this).GetUses(this) ?? [])
             yield return use;
     }
 

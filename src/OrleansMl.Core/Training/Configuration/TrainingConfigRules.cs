@@ -14,7 +14,7 @@ internal static class TrainingConfigRules
     public static void Check(TrainingConfig config, DocumentParseContext reading)
     {
         if (
-            config.Task?.HasInputFeatures is not false
+            config.Task?.Accepts("input_features") is not false
             && !reading.Places.ContainsKey("input_features")
         )
             reading.ReportKey(

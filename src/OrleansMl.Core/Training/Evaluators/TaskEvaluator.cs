@@ -29,6 +29,12 @@ public abstract class TaskEvaluator
     /// <summary>The ground truth of one row, as words that follow "expected"; null if the task cannot be scored from served predictions.</summary>
     public virtual string? ExpectedTruth => null;
 
+    /// <summary>The number of future steps that have metrics of their own; see <see cref="MetricInfo.HasSteps"/>.</summary>
+    public virtual int Steps => 0;
+
+    /// <summary>Whether a predicted number is in the unit of the ground truth, so that their sums can be compared.</summary>
+    internal virtual bool PredictsAmounts => false;
+
     /// <summary>What confidence intervals assume, as words that follow "they".</summary>
     internal virtual string IntervalMethod =>
         Unit switch

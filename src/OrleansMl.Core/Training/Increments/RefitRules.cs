@@ -6,6 +6,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Increments;
@@ -24,7 +25,9 @@ internal static class RefitRules
     )
     {
         var isRequested = config.Refit
-            ?? (config.HalfLife is not null || config.Task?.HasOwnUpdates is true);
+            ?? (
+                config.HalfLife is not null || config.Task?.Supports(TaskCapability.Updates) is true
+            );
         var obstacle = FindObstacle(config, start);
         if (isRequested && obstacle is not null)
             reading.ReportKey("", config.Refit is null ? "half_life" : "refit", obstacle);
@@ -179,7 +182,7 @@ internal static class RefitRules
             { Rows: TrainingRowScope.All, CrossValidation: not null } => "cross_validation",
             _ when start?.Graph is not null => "an imported model",
             { Rows: TrainingRowScope.All, StartFrom: not null } => "a warm start on all rows",
-            { Task: { HasOwnUpdates: false } task } => $"the output type {task.Key}",
+            _ when config.Task?.FindObstacle(TaskCapability.Updates) is { } obstacle => obstacle,
             { LearnsRepresentation: true } => "self-supervised training",
             { TrainsEncoders: true } => "a trainable encoder",
             _ when config.Inputs.Any(IsPixels) => "image inputs without a frozen encoder",

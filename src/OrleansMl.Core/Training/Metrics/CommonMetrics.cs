@@ -10,7 +10,11 @@ public static class CommonMetrics
     public static MetricInfo Rmse { get; } =
         MetricInfo.Error(MetricNames.RootMeanSquaredError, "RMSE");
 
-    public static MetricInfo Mae { get; } = MetricInfo.Error(MetricNames.MeanAbsoluteError, "MAE");
+    public static MetricInfo Mae { get; } =
+        MetricInfo.Error(MetricNames.MeanAbsoluteError, "MAE") with
+        {
+            HasSteps = true,
+        };
 
     public static MetricInfo Accuracy { get; } = new(MetricNames.Accuracy, "accuracy");
 
@@ -28,6 +32,14 @@ public static class CommonMetrics
 
     public static MetricInfo MicroF1 { get; } = new(MetricNames.MicroF1, "micro F1");
 
+    /// <summary>The mean of the prediction minus the true value. It is a diagnostic that ranks no models, so <see cref="All"/> omits it.</summary>
+    public static MetricInfo Bias { get; } =
+        new("bias", "bias", double.NegativeInfinity, double.PositiveInfinity)
+        {
+            Scale = MetricScale.Difference,
+            Target = MetricTarget.Nominal,
+        };
+
     /// <summary>All of them, the most informative first.</summary>
     internal static IReadOnlyList<MetricInfo> All { get; } =
     [
@@ -38,7 +50,7 @@ public static class CommonMetrics
         MetricInfo.Error(MetricNames.PoissonDeviance, "Poisson deviance"),
         MetricInfo.Error(MetricNames.TweedieDeviance, "Tweedie deviance"),
         Pinball,
-        new(MetricNames.Covered, "quantile coverage"),
+        new(MetricNames.Covered, "quantile coverage") { Target = MetricTarget.Nominal },
         RocAuc,
         Accuracy,
         new(MetricNames.F1, "F1"),

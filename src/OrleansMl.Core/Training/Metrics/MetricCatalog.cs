@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Text.RegularExpressions;
 using OrleansMl.Core.Training.Tasks;
 
@@ -17,6 +18,15 @@ public static partial class MetricCatalog
             .DistinctBy(metric => metric.Name),
         .. CommonMetrics.All,
     ];
+
+    private static readonly FrozenDictionary<string, MetricInfo> ByName = CommonMetrics
+        .All.Append(CommonMetrics.Bias)
+        .Concat(TaskRegistry.OwnMetrics)
+        .DistinctBy(metric => metric.Name)
+        .ToFrozenDictionary(metric => metric.Name, StringComparer.Ordinal);
+
+    /// <summary>Returns the metric that has exactly this name, without an output's prefix; null if there is none.</summary>
+    public static MetricInfo? Named(string name) => ByName.GetValueOrDefault(name);
 
     /// <summary>Returns a metric's position among the most informative ones. Those of single outputs or tags, and unknown ones, come last.</summary>
     public static int RankOf(string metric) =>

@@ -16,6 +16,9 @@ public static class MetricNames
     /// <summary>The fraction of rows classified correctly, 0 to 1.</summary>
     public const string Accuracy = "accuracy";
 
+    /// <summary>The fraction of rows that are flagged as anomalies, 0 to 1.</summary>
+    public const string AnomalyRate = "anomaly_rate";
+
     /// <summary>F1 with equal class weights, 0 to 1.</summary>
     public const string MacroF1 = "macro_f1";
 

@@ -12,17 +12,17 @@ namespace OrleansMl.Core.Training.Tasks;
 public abstract class GraphTask : TaskDescriptor
 {
     // These settings need predictions of a target, which an objective does not have.
-    private static readonly string[] Unsupported =
-    [
-        "online",
-        "consolidation",
-        "distillation",
-        "trainer.adversarial",
-        "start_from.cut",
-        "start_from.pooling",
-        "start_from.take",
-        "output_features[0].weight",
-    ];
+    private protected override IEnumerable<string> Unsupported =>
+        [
+            "online",
+            "consolidation",
+            "distillation",
+            "trainer.adversarial",
+            "start_from.cut",
+            "start_from.pooling",
+            "start_from.take",
+            "output_features[0].weight",
+        ];
 
     private protected GraphTask() { }
 

@@ -18,10 +18,9 @@ public abstract class TableTask : TaskDescriptor
     private protected TableTask() { }
 
     /// <summary>Whether the task can be cross-validated, as the trials of a search are.</summary>
-    internal bool HasFolds => !Unsupported.Contains("cross_validation");
+    internal bool HasFolds => Accepts("cross_validation");
 
-    /// <summary>The settings that the task rejects.</summary>
-    private protected virtual IEnumerable<string> Unsupported => ["start_from", $"{Path}.weight"];
+    private protected override IEnumerable<string> Unsupported => ["start_from", $"{Path}.weight"];
 
     /// <summary>Returns the columns that <c>input_features: all</c> leaves out, besides the target.</summary>
     private protected virtual IEnumerable<string> OwnColumns(OutputFeatureConfig output) => [];
@@ -50,16 +49,8 @@ public abstract class TableTask : TaskDescriptor
         if (config.ModelType is not ModelType.Trees)
             reading.ReportKey("model_type", $"'type: {Key}' trains trees; remove this setting.");
 
-        if (HasOwnUpdates && config.Refit is false)
-            reading.ReportKey(
-                "refit",
-                $"'type: {Key}' always learns the rows that scored it; remove this setting."
-            );
-        if (HasOwnUpdates && config is { StartFrom: not null, Rows: TrainingRowScope.All })
-            reading.ReportKey(
-                "start_from",
-                $"'type: {Key}' continues a version only on new rows; add 'rows: new', or remove this setting."
-            );
+        if (Supports(TaskCapability.Updates))
+            CheckUpdate(config, reading);
         foreach (var key in Unsupported.Where(reading.Places.ContainsKey))
             reading.ReportKey(key, $"this setting does not apply to 'type: {Key}'; remove it.");
     }
@@ -72,7 +63,7 @@ public abstract class TableTask : TaskDescriptor
     )
     {
         if (
-            HasOwnUpdates
+            Supports(TaskCapability.Updates)
             && start is not null
             && start.Plan.Heads.All(head => head.Task?.Descriptor != this)
         )
@@ -134,4 +125,18 @@ public abstract class TableTask : TaskDescriptor
                 dataset,
                 reading
             );
+
+    private void CheckUpdate(TrainingConfig config, DocumentParseContext reading)
+    {
+        if (config.Refit is false)
+            reading.ReportKey(
+                "refit",
+                $"'type: {Key}' always learns the rows that scored it; remove this setting."
+            );
+        if (config is { StartFrom: not null, Rows: TrainingRowScope.All })
+            reading.ReportKey(
+                "start_from",
+                $"'type: {Key}' continues a version only on new rows; add 'rows: new', or remove this setting."
+            );
+    }
 }

@@ -2,7 +2,6 @@ using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -38,39 +37,41 @@ public abstract class TaskDescriptor
     /// <summary>Whether the task is neither classification nor regression.</summary>
     public bool IsNamed => this is GraphTask or TableTask;
 
-    /// <summary>Whether a prediction depends on the history of the row's series, which the cluster adds as the last input.</summary>
-    public virtual bool ReadsHistory => false;
-
     /// <summary>Whether the final model is always trained on the validation rows too.</summary>
     public virtual bool FitsValidationRows => false;
 
-    /// <summary>Whether versions look inputs up in a feature view that is not joined to their training rows; see <see cref="FindView"/>.</summary>
-    public virtual bool HasOwnView => false;
+    /// <summary>Interprets the scores of versions if they come from windows of time; null if they come from rows.</summary>
+    public virtual IWindowScoring? Windows => null;
 
-    /// <summary>Why a report cannot evaluate rows; null if it can.</summary>
-    internal virtual string? ReportObstacle => null;
+    /// <summary>Defines the feature views that versions read by themselves; null if there are none.</summary>
+    internal virtual ITaskViewSource? Views => null;
 
-    /// <summary>Whether a configuration must have <c>input_features</c>.</summary>
-    internal virtual bool HasInputFeatures => true;
+    /// <summary>Whether the model learns the distribution of the inputs, including that of a constant one. Labels then only evaluate it.</summary>
+    internal virtual bool IsUnsupervised => false;
 
-    /// <summary>Whether the task's trainer always scores one fit and serves a refit, and continues a version with <c>rows: new</c>.</summary>
-    internal virtual bool HasOwnUpdates => false;
+    /// <summary>The settings that the task rejects, by their paths in a configuration.</summary>
+    private protected virtual IEnumerable<string> Unsupported => [];
 
-    /// <summary>Returns whether a rule may compare two versions only after they are scored again on the same rows.</summary>
-    public virtual bool NeedsRescoring(
-        IReadOnlyList<Evaluation> candidate,
-        IReadOnlyList<Evaluation> champion
-    ) => false;
+    /// <summary>Returns why the task lacks a capability, as a phrase for a message; null if it has it.</summary>
+    public virtual string? FindObstacle(TaskCapability capability) =>
+        capability switch
+        {
+            TaskCapability.Updates when IsNamed => $"the output type {Key}",
+            TaskCapability.Withdrawals => "only a recommender has items",
+            _ => null,
+        };
+
+    /// <summary>Returns whether the task has a capability.</summary>
+    public bool Supports(TaskCapability capability) => FindObstacle(capability) is null;
+
+    /// <summary>Returns whether a configuration of the task may have a setting.</summary>
+    internal bool Accepts(string path) => !Unsupported.Contains(path);
+
+    /// <summary>Lists the problems of the serving policy's settings that belong to this task, whichever model has the policy.</summary>
+    internal virtual IEnumerable<string> CheckPolicy(ServingPolicy policy) => [];
 
     /// <summary>Returns whether a change in the distribution of an input or output counts as drift.</summary>
     internal virtual bool CanDrift(ModelSignature signature, TensorSignature tensor) => true;
-
-    /// <summary>Returns the task's own feature view, which a submission saves and publishes; null if it has none.</summary>
-    internal virtual TaskView? FindView(TrainingConfig config) => null;
-
-    /// <summary>Returns a request with what the model's serving policy adds to it.</summary>
-    internal virtual InferenceRequest ApplyPolicy(ServingPolicy policy, InferenceRequest request) =>
-        request;
 
     /// <summary>Creates the evaluator of a version that has this task.</summary>
     internal abstract TaskEvaluator CreateEvaluator(ModelSignature signature);
@@ -85,9 +86,6 @@ public abstract class TaskDescriptor
         ModelSignature signature,
         OutputFeatureConfig? output
     ) => output?.Query is { } query ? new(query) : null;
-
-    /// <summary>Returns how many future steps have metrics of their own.</summary>
-    internal virtual int CountSteps(ModelSignature signature) => 0;
 
     /// <summary>Describes a target that is not a column of the dataset; null if it is one.</summary>
     internal virtual string? DescribeMissingTarget(string column, DatasetManifest dataset) => null;

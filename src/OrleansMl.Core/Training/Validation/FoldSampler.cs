@@ -4,7 +4,6 @@ using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Tasks.Anomalies;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Training.Validation;
@@ -51,7 +50,7 @@ public sealed class FoldSampler
         var query = config.Outputs[0].Query;
 
         _read = read;
-        _needsLabels = config.Task is not AnomalyTask;
+        _needsLabels = config.Task is not { IsUnsupervised: true };
         _isRanking = query is not null;
         _group = query ?? config.CrossValidation?.Group ?? dataset.Splits.Group;
         _targets = outputs.ConvertAll(output => output.Column);

@@ -3,6 +3,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Families;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
@@ -54,7 +55,7 @@ internal static class StartRules
             );
         else if (
             start.Plan.Heads is [{ Task: { } task }]
-            && !(task.Descriptor.HasOwnUpdates && task.Descriptor == config.Task)
+            && !(task.Descriptor.Supports(TaskCapability.Updates) && task.Descriptor == config.Task)
         )
             reading.ReportKey(
                 "",

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Regression;
+using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Core.Training.WarmStart;
 
@@ -25,7 +26,7 @@ public static class Trainabilities
         ArgumentNullException.ThrowIfNull(plan);
         if (plan.Heads is [{ Task: { } task }])
             return None(
-                task.Descriptor.HasOwnUpdates
+                task.Descriptor.Supports(TaskCapability.Updates)
                     ? $"a model of type {task.Descriptor.Key} can only be updated with 'rows: new'"
                     : $"a model of type {task.Descriptor.Key} is always trained from scratch"
             );

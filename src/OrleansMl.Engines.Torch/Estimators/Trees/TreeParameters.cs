@@ -4,7 +4,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
-using OrleansMl.Core.Training.Tasks.Rankings;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
@@ -112,7 +112,7 @@ internal static class TreeParameters
             LossKind.LambdaRank => "objective=lambdarank metric=ndcg eval_at=10 label_gain="
                 + string.Join(
                     ',',
-                    ((RankingPlan)head.Task!)
+                    ((IRelevanceGrades)head.Task!)
                         .Gains()
                         .Select(gain => gain.ToString(CultureInfo.InvariantCulture))
                 ),

@@ -2,7 +2,7 @@ using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Core.Training.Tasks.Rankings;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
@@ -29,7 +29,7 @@ internal sealed class TreeTarget
                 _ => (((TargetColumn.Number)target).Values[row][0] - head.TargetShift)
                     / head.TargetScale,
             };
-        if (head.Task is RankingPlan ranking)
+        if (head.Task is IRelevanceGrades ranking)
             Values = Array.ConvertAll(Values, ranking.LevelOf);
         if (head.ClassWeights.Count > 0 || target.Weights is not null)
             Weights =

@@ -10,8 +10,8 @@ using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Recommendations;
 using OrleansMl.Core.Serving.Sequences;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
@@ -173,10 +173,12 @@ internal sealed partial class ModelServingGrain(
         var version = await GrainFactory
             .GetGrain<IModelGrain>(Model)
             .GetVersionAsync(model.LatestVersion, cancellationToken);
-        if (version is not null && !RecommendationCall.Supports(version.Signature))
-            throw new InvalidInputException(
-                $"withdrawn: only a recommender has items, but {version.Id} is not one."
-            );
+        if (
+            version is not null
+            && TaskRegistry.Of(version.Signature).FindObstacle(TaskCapability.Withdrawals)
+                is { } obstacle
+        )
+            throw new InvalidInputException($"withdrawn: {obstacle}, but {version.Id} is not one.");
     }
 
     // A missing GPU is only a warning, because GPU silos may join later.

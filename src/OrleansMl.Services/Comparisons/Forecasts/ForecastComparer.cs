@@ -14,21 +14,46 @@ using OrleansMl.Services.Datasets;
 namespace OrleansMl.Services.Comparisons.Forecasts;
 
 /// <summary>Compares forecasts on windows that neither was fitted on.</summary>
-public sealed class ForecastComparer(
+internal sealed class ForecastComparer(
     IGrainFactory grains,
     ForecastScorer scorer,
     ModelComparer comparer
-)
+) : IVersionScorer
 {
     private const string Test = "test";
 
-    /// <summary>Returns whether all versions are forecasts.</summary>
-    internal static bool Covers(IEnumerable<ModelVersionSnapshot> models) =>
-        models.All(model => TaskRegistry.Of(model.Signature).ReadsHistory);
+    public bool Covers(ModelVersionSnapshot version) =>
+        TaskRegistry.Of(version.Signature) is ForecastTask;
+
+    public async Task<VersionScores> ScoreAsync(
+        ModelVersionSnapshot version,
+        DatasetManifest dataset,
+        string? split,
+        CancellationToken cancellationToken
+    )
+    {
+        var scored = await scorer.ScoreAsync(
+            [version],
+            dataset,
+            split ?? Test,
+            permute: true,
+            _ => Task.CompletedTask,
+            cancellationToken
+        );
+        return new(
+            new(scored.Evaluator, scored.Rows),
+            await DedicatedThread.RunAsync(scored.ToEvaluation, cancellationToken),
+            scored.IsHeldOut,
+            [scored.Note, .. scored.Warnings],
+            scored.Schema,
+            scored.Columns,
+            scored.Permuted
+        );
+    }
 
     /// <summary>Checks a comparison, and returns its rows: by default those of the version that was trained on the newer data.</summary>
     /// <exception cref="InvalidInputException">The versions, the dataset and the slices do not fit together.</exception>
-    internal async Task<DatasetManifest> ChooseRowsAsync(
+    public async Task<DatasetManifest> ChooseRowsAsync(
         IReadOnlyList<ModelVersionSnapshot> models,
         DatasetManifest dataset,
         EvaluateDocument document,
@@ -53,7 +78,7 @@ public sealed class ForecastComparer(
 
     /// <summary>Evaluates a version, and optionally another, by slice.</summary>
     /// <param name="report">Receives the number of forecasts so far.</param>
-    internal async Task<ModelComparison> CompareAsync(
+    public async Task<ModelComparison> CompareAsync(
         IReadOnlyList<ModelVersionSnapshot> models,
         DatasetManifest dataset,
         EvaluateDocument document,
@@ -112,7 +137,7 @@ public sealed class ForecastComparer(
 
     /// <summary>Returns the candidate's and the champion's metrics on the same windows, for promotion rules.</summary>
     /// <param name="splits">The splits that the rules name; null stands for the default.</param>
-    internal async Task<PairedEvaluations> RescoreAsync(
+    public async Task<PairedEvaluations> RescoreAsync(
         IReadOnlyList<ModelVersionSnapshot> models,
         DatasetManifest dataset,
         IEnumerable<string?> splits,

@@ -10,7 +10,6 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Forecasts;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Routing;
@@ -27,19 +26,6 @@ public sealed class ForecastScorer(
     IDatasetShards shards
 )
 {
-    private static readonly Func<long, Task> NoProgress = _ => Task.CompletedTask;
-
-    /// <summary>Scores one version. Without test rows, the split <c>test</c> means the values after training, or else the backtest.</summary>
-    /// <param name="permute">Whether to fill <see cref="ScoredForecasts.Permuted"/>.</param>
-    /// <exception cref="InvalidInputException">The dataset lacks a column, or has no value to score.</exception>
-    public Task<ScoredForecasts> ScoreAsync(
-        ModelVersionSnapshot version,
-        DatasetManifest dataset,
-        string split,
-        bool permute,
-        CancellationToken cancellationToken
-    ) => ScoreAsync([version], dataset, split, permute, NoProgress, cancellationToken);
-
     /// <summary>Checks that the versions forecast the same series, and that the dataset has their inputs.</summary>
     /// <exception cref="InvalidInputException">They cannot be compared.</exception>
     internal async Task CheckAsync(
@@ -64,7 +50,8 @@ public sealed class ForecastScorer(
             $"'{plan.Target}' by {string.Join(", ", plan.Columns().SkipLast(1))} in steps of {plan.Grid!.Describe()} from {plan.Grid.Format(plan.Grid.Anchor)}";
     }
 
-    /// <summary>Scores one or two versions on the same windows.</summary>
+    /// <summary>Scores one or two versions on the same windows. Without test rows, the split <c>test</c> means the values after training, or else the backtest.</summary>
+    /// <param name="permute">Whether to fill <see cref="ScoredForecasts.Permuted"/>.</param>
     /// <param name="report">Receives the size of each finished batch.</param>
     internal async Task<ScoredForecasts> ScoreAsync(
         IReadOnlyList<ModelVersionSnapshot> models,

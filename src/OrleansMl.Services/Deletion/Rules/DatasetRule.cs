@@ -4,10 +4,11 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Serving.Forecasts;
+using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Services.Deletion.Rules;
 
@@ -17,7 +18,7 @@ internal sealed class DatasetRule(
     TrashRows trash,
     Derivations derivations,
     LineageStubs stubs,
-    Lazy<SeriesHistories>? histories = null
+    TaskRuntimes tasks
 ) : GrainRule<IDatasetGrain>(DeletionKinds.Dataset, grains)
 {
     // Listing a dataset's versions takes a query for each, so a list is kept until the dataset changes.
@@ -100,7 +101,7 @@ internal sealed class DatasetRule(
                 .. await FindDependentsAsync(resource, holds, scan),
                 .. (
                     await scan.OnceAsync($"forecasts of {dataset.Name}", () =>
-                        ListForecastsAsync(dataset, scan)
+                        ListReadersAsync(dataset, scan)
                     )
                 )[version],
                 .. description.Dependents,
@@ -236,35 +237,36 @@ internal sealed class DatasetRule(
         return dependents;
     }
 
-    /// <summary>Lists the forecasts that did not follow a replacement of the dataset, by the version that they still read.</summary>
-    private async Task<ILookup<int, Dependent>> ListForecastsAsync(
+    /// <summary>Lists the models whose history did not follow a replacement of the dataset, by the version that they still read.</summary>
+    private async Task<ILookup<int, Dependent>> ListReadersAsync(
         DatasetSnapshot dataset,
         ClusterScan scan
     )
     {
-        List<(int Version, Dependent Forecast)> readers = [];
+        List<(int Version, Dependent Model)> readers = [];
         var root = dataset.Latest is { } latest ? HistoryCandidate.Of(latest).Root : 0;
         foreach (var hold in dataset.Holds.Where(hold => hold.Version < root))
+        foreach (var task in TaskRegistry.All)
         {
             if (
-                histories is not null
+                tasks.Of(task).History is { } history
                 && ResourceRefs.OfHolder(hold.Holder) is { Kind: DeletionKinds.Model } model
                 && ModelVersionId.TryParse(model.Name, null, out var id)
-                && await histories.Value.FindSourceAsync(id, scan.Token) is { } source
+                && await history.FindSourceAsync(id, scan.Token) is { } source
                 && source.Version != hold.Version
                 && source.Version < root
             )
                 readers.Add(
                     (
                         source.Version,
-                        new($"the history of forecast '{id}'", model, IsBlocking: false)
+                        new($"the history of {task.Key} '{id}'", model, IsBlocking: false)
                         {
                             Retains = true,
                         }
                     )
                 );
         }
-        return readers.ToLookup(reader => reader.Version, reader => reader.Forecast);
+        return readers.ToLookup(reader => reader.Version, reader => reader.Model);
     }
 
     private Task<DatasetSnapshot?> GetAsync(ResourceRef resource, ClusterScan scan) =>

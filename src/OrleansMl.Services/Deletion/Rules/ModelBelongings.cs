@@ -12,7 +12,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Tasks.Recommendations;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Projects;
 
@@ -51,7 +51,7 @@ internal sealed partial class ModelBelongings(IGrainFactory grains)
         List<ResourceRef> sources = [];
         foreach (var view in await scan.ReadAsync<FeatureViewSummary>(CatalogKinds.FeatureView))
         {
-            if (HistoryView.FindModel(view.Name, view.Description) == model)
+            if (TaskViewSources.FindModel(view.Name, view.Description) == model)
                 views.Add(new(DeletionKinds.FeatureView, view.Name));
             else if (
                 view.Source.Split(' ') is [_, var source]

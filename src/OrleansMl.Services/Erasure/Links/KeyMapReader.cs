@@ -9,7 +9,7 @@ using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Tasks.Recommendations;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Erasure.Datasets;
 using OrleansMl.Services.Features;
 
@@ -209,7 +209,7 @@ internal sealed class KeyMapReader(
         if (
             definition is not { Keys: [var user] }
             || attempt.Values.Names(user)
-            || !definition.Features.Any(feature => feature.Name == RecommendationPlan.HistoryInput)
+            || !TaskViewSources.CanRead(definition.Features.Select(feature => feature.Name))
         )
             return;
 

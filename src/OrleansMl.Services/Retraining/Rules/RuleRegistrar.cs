@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Retraining.Rules;
@@ -50,7 +51,7 @@ internal sealed class RuleRegistrar(
         var grain = grains.GetGrain<IModelGrain>(model);
         var before = await grain.GetAsync(cancellationToken);
         var known =
-            before is not null && before.Aliases.TryGetValue(RuleVersions.Alias, out var number)
+            before is not null && before.Aliases.TryGetValue(RuleAlias.Name, out var number)
                 ? await grain.GetVersionAsync(number, cancellationToken)
                 : null;
         var signature = await DescribeAsync(config, request, cancellationToken);
@@ -76,7 +77,7 @@ internal sealed class RuleRegistrar(
             new()
             {
                 CommandId = $"rule-alias/{command}",
-                Alias = RuleVersions.Alias,
+                Alias = RuleAlias.Name,
                 Version = version.Id.Version,
                 By = by,
             },

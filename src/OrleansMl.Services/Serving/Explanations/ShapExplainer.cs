@@ -59,10 +59,8 @@ public sealed class ShapExplainer(
                 $"{version} takes image files or runs a text encoder, which is too slow for SHAP values against background rows. To explain regions and words, predict with 'parameters.explain' (oml predict --explain occlusion)."
             );
 
-        if (TaskRegistry.Of(signature).ReadsHistory)
-            throw new InvalidInputException(
-                $"{version} is a forecast, which depends on the history of a series and cannot be explained by its inputs."
-            );
+        if (TaskRegistry.Of(signature).FindObstacle(TaskCapability.Explanations) is { } obstacle)
+            throw new InvalidInputException($"{version} is {obstacle}.");
 
         var table = new FeatureTable(signature, rows);
         var output = ModelExplainer.Output(version, signature, request.Output, "output");

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Services.Serving.Forecasts;
 

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Services.Serving.Forecasts;
 

@@ -5,6 +5,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Tasks.Forecasts;
+using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Services.Serving.Forecasts;
 

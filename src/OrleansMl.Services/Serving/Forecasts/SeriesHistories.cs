@@ -10,8 +10,10 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Serving.Tasks;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Serving.Forecasts;
@@ -24,7 +26,7 @@ public sealed class SeriesHistories(
     IDatasetShards shards,
     IProjects projects,
     TimeProvider time
-) : IDatabaseCache
+) : IServedHistory, IDatabaseCache
 {
     private const int MaxVersions = 32;
     private const int MaxPreviewNotes = 5;
@@ -46,7 +48,7 @@ public sealed class SeriesHistories(
     {
         if (request.Parameters.Explain is not null)
             throw new InvalidInputException(
-                $"explain: {version} is a forecast, which depends on the history of a series and cannot be explained by its inputs."
+                $"explain: {version} is {TaskRegistry.Of(signature).FindObstacle(TaskCapability.Explanations)}."
             );
         if (request.Inputs.Any(input => input.Name == signature.Inputs[^1].Name))
             return request;
@@ -93,7 +95,7 @@ public sealed class SeriesHistories(
         CancellationToken cancellationToken
     ) => (await GetHistoryAsync(version, cancellationToken)).Table;
 
-    /// <summary>Returns the dataset version that a model version reads; null if it is not a forecast or has no history.</summary>
+    /// <inheritdoc/>
     public async Task<DatasetVersionId?> FindSourceAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
@@ -109,7 +111,7 @@ public sealed class SeriesHistories(
         }
     }
 
-    /// <summary>Describes what a forecast does if a candidate is the latest version of its dataset.</summary>
+    /// <inheritdoc/>
     public async Task<HistoryEffect> PreviewAsync(
         ModelVersionId version,
         HistoryCandidate candidate,
@@ -158,9 +160,7 @@ public sealed class SeriesHistories(
         }
     }
 
-    /// <summary>Checks that a forecast from another cluster can read its history from a dataset.</summary>
-    /// <param name="path">The forecast's ONNX file.</param>
-    /// <exception cref="InvalidInputException">The dataset has other columns or another frequency.</exception>
+    /// <inheritdoc/>
     public async Task RequireReadableAsync(
         ModelVersionId version,
         string path,

@@ -1,17 +1,27 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Serving.Forecasts;
+using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Forecasts;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Services.Serving.Forecasts;
 
 /// <summary>Adds the step, window and scale to a batch of one model's served forecasts, and reads each history once. Not thread-safe.</summary>
 internal sealed class ServedScales(SeriesHistories histories, ModelSnapshot model)
+    : IPredictionAnnotator
 {
     private readonly Dictionary<ModelVersionId, SeriesTable?> _tables = [];
 
-    public async Task<IReadOnlyList<PredictedValue>> AddToAsync(
+    Task<IReadOnlyList<PredictedValue>> IPredictionAnnotator.AddToAsync(
+        IReadOnlyList<PredictedValue> values,
+        PredictionContext context,
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    ) => AddToAsync(values, (ForecastContext)context, version, cancellationToken);
+
+    private async Task<IReadOnlyList<PredictedValue>> AddToAsync(
         IReadOnlyList<PredictedValue> values,
         ForecastContext context,
         ModelVersionId version,

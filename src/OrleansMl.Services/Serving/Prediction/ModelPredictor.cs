@@ -6,15 +6,13 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
-using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
-using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Serving.Caching;
 using OrleansMl.Services.Serving.Explanations;
-using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Sequences;
+using OrleansMl.Services.Serving.Stages;
 using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Serving.Prediction;
@@ -32,8 +30,7 @@ public sealed class ModelPredictor(
     ISequenceRunner? sequences = null,
     ResponseCache? cache = null,
     ModelSignatures? signatures = null,
-    Lazy<IInputFeatures>? features = null,
-    Lazy<SeriesHistories>? histories = null,
+    RequestStages? stages = null,
     PredictionMetrics? metrics = null,
     CalledVersions? called = null
 )
@@ -56,7 +53,7 @@ public sealed class ModelPredictor(
         return traffic.Route(call, snapshot);
     }
 
-    /// <summary>Runs the routed version, first looking up any features that the request omits.</summary>
+    /// <summary>Runs the routed version, after the stages of its route have completed the request.</summary>
     /// <exception cref="Contracts.InvalidInputException">An input tensor is invalid.</exception>
     /// <exception cref="Contracts.OverloadedException">The version's request queue is full.</exception>
     /// <exception cref="Contracts.UnavailableException">The version is temporarily unavailable.</exception>
@@ -76,20 +73,9 @@ public sealed class ModelPredictor(
         try
         {
             var response = await (
-                signatures is null
-                || (
-                    signatures.HasNoFeatures(route.Version)
-                    && !signatures.NeedsPreparation(route.Version)
-                    && route.Snapshot.Serving.Policy.Retraining
-                        is not ({ Key: not null } or { Keep.Count: > 0 } or { HasRule: true })
-                    && !(
-                        route.Snapshot.Serving.Policy.Retraining?.CandidateInputs is not null
-                        && signatures.HasMoreThanInputs(route.Version, request)
-                    )
-                    && route.Snapshot.Serving.Policy.Withdrawn is null
-                )
+                stages is null || RequestStages.CanSkip(route, request)
                     ? PredictCoreAsync(route, request, cancellationToken)
-                    : PrepareAndPredictAsync(route, request, cancellationToken)
+                    : PrepareAndPredictAsync(new(route, request), cancellationToken)
             );
 
             // A sequence stays on the version that it began on.
@@ -196,8 +182,7 @@ public sealed class ModelPredictor(
             sequences,
             cache: null,
             signatures,
-            features,
-            histories,
+            stages,
             metrics
         );
 
@@ -211,99 +196,19 @@ public sealed class ModelPredictor(
             ? PredictWithTrafficPolicyAsync(route, request, cancellationToken)
             : predictor.PredictAsync(route.Version, request, cancellationToken);
 
-    /// <summary>Protects personal data, decodes base64 images, adds the features or the history that the caller omitted, and then makes the prediction.</summary>
     private async ValueTask<InferenceResponse> PrepareAndPredictAsync(
-        InferenceRoute route,
-        InferenceRequest request,
+        PreparedCall call,
         CancellationToken cancellationToken
     )
     {
-        // Fetching the signature records whether the version has features.
-        var signature = await signatures!.GetAsync(route.Version, cancellationToken);
-        if (
-            await signatures.FindProtectionAsync(
-                route.Version,
-                route.Snapshot.Serving.Policy.Retraining,
-                cancellationToken
-            ) is
-            { } protection
-        )
-            request = request with { Inputs = protection.Apply(request.Inputs) };
+        var chosen = await stages!.FindAsync(call, cancellationToken);
+        foreach (var stage in chosen)
+            call = await stage.PrepareAsync(call, cancellationToken);
 
-        var task = TaskRegistry.Of(signature);
-        if (task.ReadsHistory && histories is not null)
-        {
-            request = await histories.Value.CompleteAsync(
-                route.Version,
-                signature,
-                request,
-                cancellationToken
-            );
-            var forecast = await PredictCoreAsync(route, request, cancellationToken);
-            return ForecastContext.Of(request)?.AddNotes(forecast, signature.Outputs[0].Name)
-                ?? forecast;
-        }
-
-        if (route.Snapshot.Serving.Policy.Retraining is { } retraining)
-        {
-            var accepted = await signatures.OfCallersAsync(route.Version, cancellationToken);
-            var sent = request;
-            (request, var kept) = KeptColumns.Take(request, signature, accepted, retraining);
-            if (retraining is { HasRule: true, IsStopped: false } && features is not null)
-                kept = await UnusedFeatures.AddAsync(
-                    kept,
-                    route,
-                    signature,
-                    sent,
-                    signatures,
-                    features.Value,
-                    cancellationToken
-                );
-            route = route with { Call = route.Call with { Kept = kept } };
-        }
-
-        if (signatures.NeedsPreparation(route.Version))
-            request = Base64Images.Decode(route.Version, signature, request);
-        if (features is null || signatures.HasNoFeatures(route.Version))
-            return await PredictCoreAsync(
-                route,
-                task.ApplyPolicy(route.Snapshot.Serving.Policy, request),
-                cancellationToken
-            );
-
-        var (completedRequest, snapshot, summary, imputed) = await features.Value.CompleteAsync(
-            route.Version,
-            request,
-            route.Call.IsJoined,
-            cancellationToken
-        );
-        if (imputed is not null)
-            route = route with { Call = route.Call with { Imputed = imputed } };
-        if (
-            route.Snapshot.Serving.Policy.Watch?.Payloads is not null
-            && completedRequest.Inputs is [var first, ..]
-        )
-        {
-            // The shape is not validated yet, but a row takes at least one byte.
-            var rows = Math.Clamp(TensorElement.Rows(first), 0, first.Data.Length);
-            var callers = await signatures.OfCallersAsync(route.Version, cancellationToken);
-            var keys = LookupKeys.Copy(signature, callers, request.Inputs, rows);
-            route = route with { Call = route.Call with { Keys = keys } };
-        }
-
-        var response = await PredictCoreAsync(
-            route,
-            task.ApplyPolicy(route.Snapshot.Serving.Policy, completedRequest),
-            cancellationToken
-        );
-        if (snapshot is null)
-            return response;
-
-        return response with
-        {
-            FeatureSnapshot = snapshot,
-            Features = summary,
-        };
+        var response = await PredictCoreAsync(call.Route, call.Request, cancellationToken);
+        foreach (var stage in chosen)
+            response = stage.Finish(call, response);
+        return response;
     }
 
     private async ValueTask<InferenceResponse> PredictCoreAsync(

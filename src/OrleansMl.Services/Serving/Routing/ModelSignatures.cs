@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
@@ -9,7 +8,6 @@ using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Tasks;
 
 namespace OrleansMl.Services.Serving.Routing;
 
@@ -24,7 +22,6 @@ public sealed class ModelSignatures(
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<ModelVersionId, ModelSignature> _signatures = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _featured = new();
-    private readonly ConcurrentDictionary<ModelVersionId, bool> _prepared = new();
     private readonly ConcurrentDictionary<ModelVersionId, InputProtection?> _protections = new();
 
     /// <exception cref="NotFoundException">No such version.</exception>
@@ -166,13 +163,6 @@ public sealed class ModelSignatures(
     internal bool HasNoFeatures(ModelVersionId version) =>
         _signatures.ContainsKey(version) && !_featured.ContainsKey(version);
 
-    /// <summary>Checks whether a request may have tensors that are no inputs of a version.</summary>
-    internal bool HasMoreThanInputs(ModelVersionId version, InferenceRequest request) =>
-        request.Inputs?.Count != _signatures.GetValueOrDefault(version)?.Inputs.Count;
-
-    /// <summary>Whether a version whose signature was fetched takes image files, personal data or a series' history.</summary>
-    internal bool NeedsPreparation(ModelVersionId version) => _prepared.ContainsKey(version);
-
     /// <inheritdoc/>
     public void DropCached()
     {
@@ -180,7 +170,6 @@ public sealed class ModelSignatures(
         {
             _signatures.Clear();
             _featured.Clear();
-            _prepared.Clear();
             _protections.Clear();
         }
     }
@@ -215,12 +204,6 @@ public sealed class ModelSignatures(
                 _protections[version] = protection;
             if (signature.Inputs.Any(input => input.Feature is not null))
                 _featured[version] = true;
-            if (
-                protection is { ProtectsInputs: true }
-                || TaskRegistry.Of(signature).ReadsHistory
-                || signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile)
-            )
-                _prepared[version] = true;
             _signatures[version] = signature;
             return signature;
         }

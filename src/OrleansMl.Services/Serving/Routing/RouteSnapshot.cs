@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Services.Serving.Stages;
 using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Serving.Routing;
@@ -17,4 +19,8 @@ public sealed record RouteSnapshot(
 
     /// <summary>The traffic plan, or null to route by reference alone.</summary>
     public TrafficPlan? Traffic { get; init; }
+
+    /// <summary>The stages of the versions that were called, by number. They follow from <see cref="Serving"/>, so they expire with the snapshot.</summary>
+    internal ConcurrentDictionary<int, IRequestStage[]> Stages { get; } =
+        new(concurrencyLevel: 1, capacity: 1);
 }

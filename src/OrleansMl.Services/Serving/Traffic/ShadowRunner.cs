@@ -4,9 +4,8 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Tensors;
-using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Services.Serving.Traffic;
 
@@ -19,7 +18,7 @@ public sealed partial class ShadowRunner(
     TimeProvider time,
     ILogger<ShadowRunner> logger,
     ModelSignatures? signatures = null,
-    Lazy<SeriesHistories>? histories = null
+    TaskRuntimes? tasks = null
 )
 {
     private long _failures;
@@ -83,18 +82,15 @@ public sealed partial class ShadowRunner(
             cancellationToken
         );
         var shadow = await signatures.GetAsync(call.Shadow, cancellationToken);
-        if (histories is not null && TaskRegistry.Of(shadow).ReadsHistory)
-            return await histories.Value.ReplaceAsync(
-                call.Shadow,
-                shadow,
-                call.Request,
-                cancellationToken
-            );
-
-        return call.Request with
+        var request = call.Request with
         {
             Inputs = PackedInputs.Repack(call.Request.Inputs, served.Inputs, shadow),
         };
+        return tasks is null
+            ? request
+            : await tasks
+                .Of(shadow)
+                .AdaptToShadowAsync(call.Shadow, shadow, request, cancellationToken);
     }
 
     [LoggerMessage(

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Models.Forecasts;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
@@ -150,12 +149,12 @@ public static class TrafficPolicyChecks
             else if (
                 (
                     SignatureChanges.FindOtherColumns(first.Signature, other.Signature)
-                    ?? ForecastSignatures.FindChange(first.Signature, other.Signature)
+                    ?? SignatureRegistry.FindChange(first.Signature, other.Signature)
                 ) is
                 { } change
             )
                 yield return $"traffic: expected versions that take the same inputs. Unlike version {first.Id.Version}, version {other.Id.Version} {change}.";
-            else if (ForecastSignatures.FindChange(other.Signature, first.Signature) is { } lack)
+            else if (SignatureRegistry.FindChange(other.Signature, first.Signature) is { } lack)
                 yield return $"traffic: expected versions that take the same inputs. Unlike version {other.Id.Version}, version {first.Id.Version} {lack}.";
         }
     }
@@ -187,8 +186,8 @@ public static class TrafficPolicyChecks
     }
 
     private static string Form(ModelVersionSnapshot version, string name) =>
-        ForecastSignatures
-            .WithoutHistory(version.Signature)
+        SignatureRegistry
+            .ForCallers(version.Signature)
             .Inputs.FirstOrDefault(input => input.Name == name)
             is { } input
             ? $"{input.Datatype} [{string.Join(", ", input.Shape)}]{(input.Columns is null ? "" : " with named columns")}"

@@ -1,5 +1,4 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models.Outputs;
@@ -148,7 +147,7 @@ internal static class AllInputs
             config.InputFeatures.Text
                 || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
             inherited,
-            keepsConstantNumbers: config.Outputs is [{ Type: FeatureType.Anomaly }],
+            keepsConstantNumbers: config.Task is { IsUnsupervised: true },
             mayBeId: column => MayBeId(column, config, inherited)
         );
         if (inheritedTypes is not null)

@@ -13,7 +13,8 @@ namespace OrleansMl.Core.Training.Tasks.Anomalies;
 /// <summary>Finds unusual rows with an isolation forest (Liu, Ting and Zhou 2008). Labels, if there are any, only evaluate it.</summary>
 internal sealed class AnomalyTask : TableTask
 {
-    public static MetricInfo Rate { get; } = new("anomaly_rate", "flagged fraction");
+    public static MetricInfo Rate { get; } =
+        new(MetricNames.AnomalyRate, "flagged fraction") { Target = MetricTarget.Nominal };
 
     public override FeatureType Type => FeatureType.Anomaly;
 
@@ -27,6 +28,8 @@ internal sealed class AnomalyTask : TableTask
     ];
 
     public override string Baseline => "random scores";
+
+    internal override bool IsUnsupervised => true;
 
     internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
         new AnomalyEvaluator();

@@ -9,9 +9,6 @@ namespace OrleansMl.Core.Training.Tasks.Forecasts;
 /// <param name="output">The name of the forecast's output.</param>
 public sealed class ForecastEvaluator(string output) : TaskEvaluator
 {
-    /// <summary>The mean of the forecast minus the true value.</summary>
-    public const string Bias = "bias";
-
     // The positions of a row's statistics.
     private const int Error = 0;
     private const int ScaledError = 1;
@@ -28,6 +25,12 @@ public sealed class ForecastEvaluator(string output) : TaskEvaluator
     public bool IsIntermittent { get; init; }
 
     public override string ExpectedTruth => "a number";
+
+    public override int Steps => Horizon;
+
+    internal override bool PredictsAmounts => true;
+
+    internal int Horizon { private get; init; }
 
     /// <summary>Whether the sums also hold each step's metrics. A caller that keeps the rows saves most of the time without them.</summary>
     public bool SumsSteps { get; init; } = true;
@@ -130,7 +133,7 @@ public sealed class ForecastEvaluator(string output) : TaskEvaluator
         var series = new MetricSums();
         foreach (var row in unit)
         {
-            series.Add(Bias, row[Error]);
+            series.Add(CommonMetrics.Bias.Name, row[Error]);
             series.Add(SquaredError, row[Error] * row[Error]);
             AddWithStep(ForecastTask.Mase.Name, row[ScaledError], row[Step]);
             AddWithStep(ForecastTask.Coverage.Name, row[IsCovered], row[Step]);
@@ -154,6 +157,6 @@ public sealed class ForecastEvaluator(string output) : TaskEvaluator
             ForecastTask.Coverage.Name,
             MetricNames.MeanAbsoluteError,
             MetricNames.RootMeanSquaredError,
-            Bias,
+            CommonMetrics.Bias.Name,
         ];
 }

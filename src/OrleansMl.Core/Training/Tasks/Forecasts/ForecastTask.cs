@@ -1,8 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Calendars;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
@@ -24,9 +22,18 @@ internal sealed class ForecastTask : TableTask
     private const int DefaultIterations = 300;
     private const int DefaultMaxBin = 63;
 
-    public static MetricInfo Mase { get; } = MetricInfo.Error("mase", "MASE");
+    public static MetricInfo Mase { get; } =
+        MetricInfo.Error("mase", "MASE") with
+        {
+            HasSteps = true,
+        };
 
-    public static MetricInfo Coverage { get; } = new("interval_coverage", "interval coverage");
+    public static MetricInfo Coverage { get; } =
+        new("interval_coverage", "interval coverage")
+        {
+            Target = MetricTarget.Nominal,
+            HasSteps = true,
+        };
 
     public override FeatureType Type => FeatureType.Forecast;
 
@@ -35,7 +42,7 @@ internal sealed class ForecastTask : TableTask
 
     public override string Baseline => "repeating the value of one season earlier";
 
-    public override bool ReadsHistory => true;
+    public override IWindowScoring Windows { get; } = new ForecastWindows();
 
     public override bool FitsValidationRows => true;
 
@@ -49,31 +56,21 @@ internal sealed class ForecastTask : TableTask
             "input_features.encoders",
         ];
 
-    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
-        new ForecastEvaluator(signature.Outputs[0].Name);
+    public override string? FindObstacle(TaskCapability capability) =>
+        capability switch
+        {
+            TaskCapability.Explanations =>
+                "a forecast, which depends on the history of a series and cannot be explained by its inputs",
+            TaskCapability.RowSamples =>
+                "a request covers a few series and steps, unlike any block of the dataset",
+            TaskCapability.Corrections => "a forecast already follows the history of each series",
+            _ => base.FindObstacle(capability),
+        };
 
-    internal override int CountSteps(ModelSignature signature) => signature.Horizon ?? 0;
+    internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
+        new ForecastEvaluator(signature.Outputs[0].Name) { Horizon = signature.Horizon ?? 0 };
 
     internal override bool Recognizes(ModelSignature signature) => signature.Horizon is not null;
-
-    // The baseline has the same scores only on the same windows and scale. A champion without steps is not a forecast.
-    public override bool NeedsRescoring(
-        IReadOnlyList<Evaluation> candidate,
-        IReadOnlyList<Evaluation> champion
-    )
-    {
-        return champion.Any(each => each.Steps is not null)
-            && !candidate.Select(WindowsOf).SequenceEqual(champion.Select(WindowsOf));
-
-        static (string, long, int?, double, double) WindowsOf(Evaluation each) =>
-            (
-                each.Split,
-                each.Examples,
-                each.Steps?.Count,
-                each.Baseline.GetValueOrDefault(Mase.Name),
-                each.Baseline.GetValueOrDefault(CommonMetrics.Mae.Name)
-            );
-    }
 
     // The time always moves on. The history and the interval are derived by the cluster, and have no reference.
     internal override bool CanDrift(ModelSignature signature, TensorSignature tensor) =>

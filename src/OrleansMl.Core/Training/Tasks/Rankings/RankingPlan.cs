@@ -6,7 +6,7 @@ namespace OrleansMl.Core.Training.Tasks.Rankings;
 
 /// <summary>A ranking. Its output is a score, whose order within a query is all that counts.</summary>
 /// <param name="Query">The query column, which predictions do not need.</param>
-public sealed record RankingPlan(string Query) : TaskPlan
+public sealed record RankingPlan(string Query) : TaskPlan, IRelevanceGrades
 {
     /// <summary>LightGBM takes integer labels and a gain for each, so grades are rounded to this many steps for training.</summary>
     private const int MaxLevel = 100 * RankingEvaluator.MaxRelevance;

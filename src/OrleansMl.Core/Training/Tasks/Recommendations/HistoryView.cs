@@ -10,7 +10,8 @@ using static OrleansMl.Core.Training.Tasks.Recommendations.RecommendationPlan;
 namespace OrleansMl.Core.Training.Tasks.Recommendations;
 
 /// <summary>Defines the feature view with a recommender's histories.</summary>
-internal static class HistoryView
+/// <param name="path">The key of the configuration that names a view.</param>
+internal sealed class HistoryView(string path) : ITaskViewSource
 {
     private const string Suffix = "-history";
 
@@ -22,11 +23,12 @@ internal static class HistoryView
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    public static string NameOf(string model) =>
+    public string NameOf(string model) =>
         model[..Math.Min(model.Length, ResourceName.MaxLength - Suffix.Length)] + Suffix;
 
-    /// <summary>Returns the model whose run created a view; null for any other view.</summary>
-    public static string? FindModel(string view, string description) =>
+    public bool CanRead(IEnumerable<string> features) => features.Contains(HistoryInput);
+
+    public string? FindModel(string view, string description) =>
         description.StartsWith(Description, StringComparison.Ordinal)
         && description[Description.Length..] is [.. var model, '.']
         && NameOf(model) == view
@@ -34,7 +36,7 @@ internal static class HistoryView
             : null;
 
     /// <summary>Returns the view that the configuration names, or else the model's own.</summary>
-    public static TaskView Of(TrainingConfig config, string path)
+    public TaskView Of(TrainingConfig config)
     {
         var output = config.Outputs[0];
         var own = NameOf(config.Model);

@@ -2,7 +2,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -32,14 +31,7 @@ internal sealed class RecommendationTask : TableTask
 
     public override bool FitsValidationRows => true;
 
-    internal override string ReportObstacle =>
-        "a recommender has learned all of its rows; see its run's test scores, or run 'oml model evaluate' on newer events";
-
-    public override bool HasOwnView => true;
-
-    internal override bool HasInputFeatures => false;
-
-    internal override bool HasOwnUpdates => true;
+    internal override ITaskViewSource Views { get; } = new HistoryView($"{Path}.history");
 
     private protected override IEnumerable<string> Unsupported =>
         [
@@ -52,13 +44,17 @@ internal sealed class RecommendationTask : TableTask
             "replay",
         ];
 
-    internal override TaskView FindView(TrainingConfig config) =>
-        HistoryView.Of(config, $"{Path}.history");
+    public override string? FindObstacle(TaskCapability capability) =>
+        capability switch
+        {
+            TaskCapability.Updates or TaskCapability.Withdrawals => null,
+            TaskCapability.Reports =>
+                "a recommender has learned all of its rows; see its run's test scores, or run 'oml model evaluate' on newer events",
+            _ => base.FindObstacle(capability),
+        };
 
-    internal override InferenceRequest ApplyPolicy(
-        ServingPolicy policy,
-        InferenceRequest request
-    ) => policy.Withdrawn is [_, ..] items ? WithdrawnItems.Exclude(items, request) : request;
+    internal override IEnumerable<string> CheckPolicy(ServingPolicy policy) =>
+        WithdrawnItems.Problems(policy.Withdrawn);
 
     internal override TaskEvaluator CreateEvaluator(ModelSignature signature) =>
         new RecommendationEvaluator();

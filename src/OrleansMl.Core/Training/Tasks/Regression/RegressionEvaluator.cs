@@ -40,6 +40,8 @@ public sealed class RegressionEvaluator(double? quantile = null, double? varianc
     /// <summary>The range of the training labels, if a placeholder or an absurd number among live outcomes must not decide the metrics.</summary>
     public LabelRange? Labels { get; init; }
 
+    internal override bool PredictsAmounts => true;
+
     public override string ExpectedTruth => "a number";
 
     /// <summary>Computes the pinball loss of an error (prediction minus target).</summary>

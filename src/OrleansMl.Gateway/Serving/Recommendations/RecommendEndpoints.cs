@@ -6,7 +6,7 @@ using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Serving.Recommendations;
 
-namespace OrleansMl.Gateway.Serving.Tasks;
+namespace OrleansMl.Gateway.Serving.Recommendations;
 
 /// <summary>The best items for a user or a history.</summary>
 internal static class RecommendEndpoints

@@ -7,7 +7,7 @@ using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Serving.Forecasts;
 
-namespace OrleansMl.Gateway.Serving.Tasks;
+namespace OrleansMl.Gateway.Serving.Forecasts;
 
 /// <summary>The next steps of a series.</summary>
 internal static class ForecastEndpoints

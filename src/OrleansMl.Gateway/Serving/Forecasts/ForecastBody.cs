@@ -1,7 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Serving.Forecasts;
 
-namespace OrleansMl.Gateway.Serving.Tasks;
+namespace OrleansMl.Gateway.Serving.Forecasts;
 
 /// <summary>Asks for the next steps of one series.</summary>
 internal sealed record ForecastBody

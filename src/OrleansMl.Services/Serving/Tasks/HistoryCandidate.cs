@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.Shards;
 
-namespace OrleansMl.Services.Serving.Forecasts;
+namespace OrleansMl.Services.Serving.Tasks;
 
-/// <summary>A dataset version, stored or not, that a forecast might read its history from.</summary>
+/// <summary>A dataset version, stored or not, that a model might read its history from.</summary>
 public sealed record HistoryCandidate(
     DatasetVersionId Id,
     IReadOnlyList<DatasetColumn> Schema,

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Services.Serving.Forecasts;
 using OrleansMl.Services.Serving.Prediction;
 
-namespace OrleansMl.Grains.Serving;
+namespace OrleansMl.Grains.Serving.Forecasts;
 
 /// <summary>Stateless, reentrant entry point for the next steps of a series.</summary>
 [GrainType("forecast")]

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Serving.Recommendations;
 using OrleansMl.Core.Serving.Recommendations;
 using OrleansMl.Updates.Values;
 
-namespace OrleansMl.Gateway.Serving.Tasks;
+namespace OrleansMl.Gateway.Serving.Recommendations;
 
 /// <summary>Asks for the best items for a user, a history or both. An ID is a string or an integer.</summary>
 internal sealed record RecommendBody

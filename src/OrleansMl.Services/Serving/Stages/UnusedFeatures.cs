@@ -1,12 +1,13 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Retraining.Rules;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 
-namespace OrleansMl.Services.Serving.Prediction;
+namespace OrleansMl.Services.Serving.Stages;
 
 /// <summary>
 /// Looks up the features that a model's rule version declares, but the served version has dropped. A window is empty in most of a new
@@ -26,7 +27,7 @@ internal static class UnusedFeatures
         CancellationToken cancellationToken
     )
     {
-        if (!route.Snapshot.Model.Aliases.TryGetValue(RuleVersions.Alias, out var number))
+        if (!route.Snapshot.Model.Aliases.TryGetValue(RuleAlias.Name, out var number))
             return kept;
 
         var rule = new ModelVersionId(route.Version.Name, number);

@@ -15,7 +15,7 @@ using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Json;
 using OrleansMl.Services.Serving.Routing;
 
-namespace OrleansMl.Gateway.Serving.Tasks;
+namespace OrleansMl.Gateway.Serving.Rankings;
 
 /// <summary>Orders a list of candidates by a model's scores.</summary>
 internal static class RankEndpoints

@@ -2,7 +2,7 @@ using Orleans.Concurrency;
 using OrleansMl.Contracts.Serving.Recommendations;
 using OrleansMl.Services.Serving.Recommendations;
 
-namespace OrleansMl.Grains.Serving;
+namespace OrleansMl.Grains.Serving.Recommendations;
 
 /// <summary>Stateless, reentrant entry point for recommendations.</summary>
 [GrainType("recommendation")]

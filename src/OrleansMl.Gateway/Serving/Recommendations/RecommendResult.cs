@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Serving.Recommendations;
 
-namespace OrleansMl.Gateway.Serving.Tasks;
+namespace OrleansMl.Gateway.Serving.Recommendations;
 
 /// <summary>The recommended items.</summary>
 internal sealed record RecommendResult

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace OrleansMl.Gateway.Serving.Tasks;
+namespace OrleansMl.Gateway.Serving.Rankings;
 
 /// <summary>The candidates to rank.</summary>
 internal sealed record RankBody

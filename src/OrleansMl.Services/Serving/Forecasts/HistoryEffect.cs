@@ -1,6 +1,0 @@
-namespace OrleansMl.Services.Serving.Forecasts;
-
-/// <summary>The effect of a dataset version on a forecast.</summary>
-/// <param name="Follows">Whether the forecast reads its history from that version.</param>
-/// <param name="Notes">The caveats that the version causes; none for an ordinary append.</param>
-public sealed record HistoryEffect(bool Follows, IReadOnlyList<string> Notes);
