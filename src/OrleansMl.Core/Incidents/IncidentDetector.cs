@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using OrleansMl.Core.Incidents.Rules;
 
 namespace OrleansMl.Core.Incidents;
 
@@ -6,6 +7,12 @@ namespace OrleansMl.Core.Incidents;
 /// Finds broken columns in a block of requests or appended rows. It cuts the history into blocks of about the same size, which show how much
 /// each column normally varies. The order of a block's own rows does not matter. Thread-safe.
 /// </summary>
+/// <remarks>
+/// A two-sample test would reject nearly every block of real data, because rows are correlated in time and drift is normal. The null
+/// distribution is therefore empirical: windows slide over the history with half their length as the stride, and the extremes of their
+/// statistics are the limits. <see cref="ColumnRules"/> checks each column alone against them. <see cref="RelationCheck"/> then explains
+/// some of those incidents by a swap or an inversion, and adds the faults that show only in the correlations between columns.
+/// </remarks>
 public sealed class IncidentDetector
 {
     /// <summary>The fewest rows in which a fraction of missing values is meaningful.</summary>
@@ -34,6 +41,8 @@ public sealed class IncidentDetector
     /// <summary>Whether some column depends on the position of its row, as in data that was recorded over time.</summary>
     public bool IsOrdered => Array.Exists(_columns, column => column.IsOrdered);
 
+    internal ColumnRules Rules { get; init; } = ColumnRules.Default;
+
     /// <summary>Checks a block of live rows, which may come long after the history.</summary>
     /// <param name="block">The values of each column.</param>
     /// <param name="memory">The result of <see cref="BlockFindings.Remember(IReadOnlyList{Incident})"/> for the previous block; null for the first.</param>
@@ -59,10 +68,21 @@ public sealed class IncidentDetector
         ColumnCheck[] checks =
         [
             .. _columns.Select(
-                (column, i) => new ColumnCheck(i, column, limits[i], memory[i], block[i])
+                (column, i) =>
+                    new ColumnCheck(
+                        Rules,
+                        new(
+                            i,
+                            column,
+                            limits[i],
+                            memory[i],
+                            block[i].Length,
+                            BlockSummary.Sort(block[i])
+                        )
+                    )
             ),
         ];
-        List<Incident> gaps = [.. checks.SelectMany(check => check.FindGaps())];
+        List<Incident> gaps = [.. checks.SelectMany(check => check.Gaps)];
 
         // A health check or a load test repeats one row, which says nothing about the sources.
         if (
@@ -82,9 +102,11 @@ public sealed class IncidentDetector
                 .Select(
                     (check, i) =>
                         check.FindChange(
-                            followsHistory || memory[i].Sound is not null,
-                            isShort.Value,
-                            isBrief: !followsHistory && block[0].Length < MinRowsForSubtle
+                            new(
+                                followsHistory || memory[i].Sound is not null,
+                                isShort.Value,
+                                IsBrief: !followsHistory && block[0].Length < MinRowsForSubtle
+                            )
                         )
                 )
                 .OfType<Incident>(),
@@ -109,7 +131,7 @@ public sealed class IncidentDetector
         && (
             gap.Value is { } value
                 ? incident.Cause is IncidentCause.UnitChange or IncidentCause.Swapped
-                    && !ColumnCheck.IsCommonPlaceholder(value)
+                    && !PlaceholderRule.IsCommonPlaceholder(value)
                 : incident.Cause is IncidentCause.Swapped
         );
 
