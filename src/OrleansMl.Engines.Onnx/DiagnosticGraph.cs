@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Graphs.Running;
 using OrleansMl.Updates.Numbers;
 using static OrleansMl.Core.Graphs.GraphWriter;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Explanations.Scores;
-using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Graphs.Running;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Engines.Onnx.Serving;

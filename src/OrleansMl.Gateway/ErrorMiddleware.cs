@@ -10,7 +10,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Limits;
-using OrleansMl.Gateway.Mlflow.Registry;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving.Grpc;
 
@@ -22,6 +21,7 @@ internal sealed partial class ErrorMiddleware(
     GatewayLoad load,
     ClusterLinks links,
     AnonymousCallers anonymousCallers,
+    IEnumerable<IErrorExplainer> explainers,
     IOptions<GatewayOptions> options,
     TimeProvider time,
     ILogger<ErrorMiddleware> logger
@@ -62,7 +62,9 @@ internal sealed partial class ErrorMiddleware(
             if (held >= 0)
                 load.Exit(held);
             held = -1;
-            var explained = await RegistryNameHints.ExplainAsync(context, exception);
+            var explained = exception;
+            foreach (var explainer in explainers)
+                explained = await explainer.ExplainAsync(context, explained);
             await WriteErrorAsync(
                 context,
                 anonymousCallers.CountAuthenticationFailure(context, explained)

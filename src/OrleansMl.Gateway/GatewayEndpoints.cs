@@ -3,24 +3,19 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Gateway.Bundles;
-using OrleansMl.Gateway.Code;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Erasure;
 using OrleansMl.Gateway.Events;
 using OrleansMl.Gateway.Experiments;
 using OrleansMl.Gateway.Features;
-using OrleansMl.Gateway.Federated;
-using OrleansMl.Gateway.Federated.Grpc;
 using OrleansMl.Gateway.Flows;
 using OrleansMl.Gateway.History;
-using OrleansMl.Gateway.Labeling;
-using OrleansMl.Gateway.Learners;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
 using OrleansMl.Gateway.Maintenance;
-using OrleansMl.Gateway.Mlflow;
 using OrleansMl.Gateway.Models;
+using OrleansMl.Gateway.Modules;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Projects;
 using OrleansMl.Gateway.Reports;
@@ -46,68 +41,63 @@ namespace OrleansMl.Gateway;
 /// <summary>Maps the gateway.</summary>
 public static class GatewayEndpoints
 {
+    // The API reference lists them in this order.
+    private static readonly Action<IEndpointRouteBuilder>[] Routes =
+    [
+        OperationsEndpoints.Map,
+        HistoryEndpoints.Map,
+        DatasetEndpoints.Map,
+        FeatureEndpoints.Map,
+        RunEndpoints.Map,
+        ExperimentEndpoints.Map,
+        ModelEndpoints.Map,
+        ReviewEndpoints.Map,
+        ReportEndpoints.Map,
+        BundleEndpoints.Map,
+        ServingPolicyEndpoints.Map,
+        TrafficEndpoints.Map,
+        PipelineEndpoints.Map,
+        JobEndpoints.Map,
+        ScheduleEndpoints.Map,
+        FlowEndpoints.Map,
+        WorkEndpoints.Map,
+        LineageEndpoints.Map,
+        WatchEndpoints.Map,
+        PredictEndpoints.Map,
+        ShapEndpoints.Map,
+        ForecastEndpoints.Map,
+        RecommendEndpoints.Map,
+        RankEndpoints.Map,
+        InvocationEndpoints.Map,
+        EmbeddingEndpoints.Map,
+        TopicEndpoints.Map,
+        GroupEndpoints.Map,
+        InferenceEndpoints.Map,
+        RepositoryEndpoints.Map,
+        GrpcEndpoints.MapProto,
+        KeyEndpoints.Map,
+        ProjectEndpoints.Map,
+        DeletionEndpoints.Map,
+        LimitEndpoints.Map,
+        StorageEndpoints.Map,
+        ClusterTokenEndpoints.Map,
+        AuditEndpoints.Map,
+        ErasureEndpoints.Map,
+    ];
+
     /// <summary>
     /// Adds the gateway's routes, error handling and authentication. Call it before mapping other routes, so that its middleware covers them
     /// too. Every route declares who may call it (<see cref="AccessEndpointExtensions"/>).
     /// </summary>
-    public static WebApplication MapOrleansMlGateway(this WebApplication app)
+    public static WebApplication MapOrleansMlGateway(this WebApplication app, SiloModules modules)
     {
         app.UseOrleansMlTrust();
-        OperationsEndpoints.Map(app);
-        HistoryEndpoints.Map(app);
-        DatasetEndpoints.Map(app);
-        FeatureEndpoints.Map(app);
-        LabelingEndpoints.Map(app);
-        Labeling.Manual.ManualLabelEndpoints.Map(app);
-        RunEndpoints.Map(app);
-        ExperimentEndpoints.Map(app);
-        ModelEndpoints.Map(app);
-        ReviewEndpoints.Map(app);
-        ReportEndpoints.Map(app);
-        BundleEndpoints.Map(app);
-        ServingPolicyEndpoints.Map(app);
-        TrafficEndpoints.Map(app);
-        RetrainingEndpoints.Map(app);
-        PipelineEndpoints.Map(app);
-        JobEndpoints.Map(app);
-        ScheduleEndpoints.Map(app);
-        FlowEndpoints.Map(app);
-        WorkEndpoints.Map(app);
-        CodeEndpoints.Map(app);
-        LineageEndpoints.Map(app);
-        DeviceEndpoints.Map(app);
-        DeviceGrpcService.MapProto(app);
-        FederatedJobEndpoints.Map(app);
-        FederatedDeviceEndpoints.Map(app);
-        PublicationEndpoints.Map(app);
-        SimulationEndpoint.Map(app);
-        WatchEndpoints.Map(app);
-        PredictEndpoints.Map(app);
-        ShapEndpoints.Map(app);
-        StoredPredictionEndpoints.Map(app);
-        ForecastEndpoints.Map(app);
-        RecommendEndpoints.Map(app);
-        RankEndpoints.Map(app);
-        InvocationEndpoints.Map(app);
-        EmbeddingEndpoints.Map(app);
-        TopicEndpoints.Map(app);
-        GroupEndpoints.Map(app);
-        LearnerEndpoints.Map(app);
-        InferenceEndpoints.Map(app);
-        RepositoryEndpoints.Map(app);
-        GrpcEndpoints.MapProto(app);
-        KeyEndpoints.Map(app);
-        ProjectEndpoints.Map(app);
-        DeletionEndpoints.Map(app);
-        LimitEndpoints.Map(app);
-        StorageEndpoints.Map(app);
-        ClusterTokenEndpoints.Map(app);
-        AuditEndpoints.Map(app);
-        ErasureEndpoints.Map(app);
+        foreach (var map in modules.MergeRoutes(Routes))
+            map(app);
 
         var deferred = app.Services.GetRequiredService<DeferredRoutes>();
-        deferred.Add(IsGrpc, MapGrpc);
-        deferred.Add(MlflowEndpoints.IsForMlflow, MlflowEndpoints.Map);
+        deferred.Add(GrpcEndpoints.IsGrpc, GrpcEndpoints.MapServices);
+        modules.AddDeferredRoutes(deferred);
         deferred.Add(IsApiReference, MapApiReference);
         return app;
     }
@@ -133,16 +123,6 @@ public static class GatewayEndpoints
         app.UseMiddleware<LimitMiddleware>();
         app.UseMiddleware<WriteScopeMiddleware>();
         return app;
-    }
-
-    private static bool IsGrpc(HttpRequest request) =>
-        request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase)
-        == true;
-
-    private static void MapGrpc(IEndpointRouteBuilder routes)
-    {
-        DeviceGrpcService.MapService(routes);
-        GrpcEndpoints.MapServices(routes);
     }
 
     private static bool IsApiReference(HttpRequest request) =>

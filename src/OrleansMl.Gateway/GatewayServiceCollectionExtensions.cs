@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -9,15 +8,13 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Security;
-using OrleansMl.Core.Training;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Events;
-using OrleansMl.Gateway.Federated;
 using OrleansMl.Gateway.History;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Maintenance;
 using OrleansMl.Gateway.Models;
+using OrleansMl.Gateway.Modules;
 using OrleansMl.Gateway.OpenApi;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Projects;
@@ -30,7 +27,6 @@ using OrleansMl.Gateway.Serving.Pipelines;
 using OrleansMl.Gateway.Serving.Repository;
 using OrleansMl.Gateway.Training;
 using OrleansMl.Services.Bundles;
-using OrleansMl.Services.Code;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Connections;
 using OrleansMl.Services.Datasets;
@@ -84,7 +80,6 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<JwtAuthenticator>();
         services.AddHostedService<IssuerKeyRefresh>();
         services.AddSingleton<TaskTokenAuthenticator>();
-        services.AddSingleton<TaskLogs>();
         services.AddSingleton<Authenticator>();
         services.AddSingleton<AuditRecorder>();
         services.AddSingleton<KeyRingRefresh>();
@@ -130,7 +125,6 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<ServerHealth>();
         services.AddSingleton<ServingDescription>();
         services.AddSingleton<ModelRepository>();
-        FederatedEndpoints.Add(services);
         services.AddSingleton<PipelineSaving>();
         services.TryAddSingleton<ScoringSubmission>();
         services.AddSingleton<EventReading>();
@@ -140,14 +134,11 @@ public static class GatewayServiceCollectionExtensions
     }
 
     /// <summary>Adds the ASP.NET Core services of the gateway's routes. They change CORS, gRPC, JSON and OpenAPI for the whole container.</summary>
-    public static IServiceCollection AddGatewayHttp(this IServiceCollection services)
+    public static IServiceCollection AddGatewayHttp(this IServiceCollection services, SiloModules modules)
     {
         services.AddCors();
         services.AddSingleton<DeferredRoutes>();
-        services.AddSingleton<IStartupFilter>(provider =>
-            provider.GetRequiredService<DeviceRecognition>()
-        );
-        services.AddSingleton<IStartupFilter, DeviceOrigins>();
+        modules.AddHttpServices(services);
         GrpcEndpoints.Add(services);
 
         // Routes serialize with ContractsJson themselves; these options feed the OpenAPI document.

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Azure.Core;
 using Azure.Storage.Blobs;
 using Npgsql;
+using OrleansMl.Gateway.Modules;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Storage;
 
@@ -39,6 +40,9 @@ public sealed class OrleansMlOptions
 
     /// <summary>Whether the cluster's silos share one SQLite file, which works only within one process.</summary>
     internal bool SharesProcess { get; set; }
+
+    /// <summary>Only tests choose other modules.</summary>
+    internal SiloModules Modules { get; set; } = ProductModules.All;
 
     internal StorageClients Clients { get; private set; } = new();
 

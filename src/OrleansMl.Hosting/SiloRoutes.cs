@@ -18,7 +18,7 @@ internal static class SiloRoutes
     )
     {
         services.AddRouting();
-        services.AddGatewayHttp();
+        services.AddGatewayHttp(configuration.Modules);
         services.AddSiloHealth();
         services
             .AddHealthChecks()
@@ -49,7 +49,7 @@ internal static class SiloRoutes
     )
     {
         if (configuration.Silo.Roles.Contains(SiloRoles.Gateway))
-            app.MapOrleansMlGateway();
+            app.MapOrleansMlGateway(configuration.Modules);
         else
             app.UseOrleansMlTrust();
 

@@ -2,15 +2,15 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Bridges;
 using OrleansMl.Bridges.Events;
 using OrleansMl.Connectors;
+using OrleansMl.Core.Comparisons.Files;
 using OrleansMl.Data;
 using OrleansMl.Gateway;
-using OrleansMl.Grains;
 using OrleansMl.Grains.Deletion;
+using OrleansMl.Grains.Events;
 using OrleansMl.Hosting.Artifacts;
-using OrleansMl.Hosting.Code;
+using OrleansMl.Hosting.Comparisons;
 using OrleansMl.Hosting.Datasets;
 using OrleansMl.Hosting.Events;
-using OrleansMl.Hosting.Federated;
 using OrleansMl.Hosting.Flows;
 using OrleansMl.Hosting.History;
 using OrleansMl.Hosting.Lineage;
@@ -21,7 +21,6 @@ using OrleansMl.Hosting.Training;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Erasure;
 using OrleansMl.Services.Features;
-using OrleansMl.Services.Labeling;
 using OrleansMl.Services.Quantization;
 using OrleansMl.Services.Reports;
 using OrleansMl.Services.Search;
@@ -66,7 +65,6 @@ internal static class SiloServices
         ));
         services.AddSingleton<StreamHealth>();
         services.AddWorkerSupervision(configuration, dataPath);
-        services.AddOrleansMlCode(configuration, dataPath);
         services.AddHistorySampling(configuration.Silo.Name, dataPath);
         services.AddOrleansMlEvents();
         services.AddOrleansMlDeletion();
@@ -90,9 +88,9 @@ internal static class SiloServices
         services.AddOrleansMlQuantization(roles);
         services.AddOrleansMlReports(roles);
         services.AddOrleansMlFeatures(roles);
-        services.AddOrleansMlLabeling(roles);
         services.AddOrleansMlSearch(roles);
         services.AddOrleansMlWorkflows(roles);
-        services.AddOrleansMlFederation(configuration);
+        services.AddSingleton<IModelFileEvaluator, OnnxFileEvaluator>();
+        configuration.Modules.AddTo(services, roles);
     }
 }

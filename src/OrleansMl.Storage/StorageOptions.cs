@@ -1,6 +1,5 @@
 using OrleansMl.Core.Connections;
 using OrleansMl.Storage.Artifacts;
-using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tracking;
 

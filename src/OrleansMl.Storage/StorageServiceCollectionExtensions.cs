@@ -12,15 +12,11 @@ using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Federated;
-using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.History;
-using OrleansMl.Core.Learners;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Registry;
-using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Retraining.Reporting;
+using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Outcomes.History;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Tracking;
@@ -36,12 +32,10 @@ using OrleansMl.Storage.Entra;
 using OrleansMl.Storage.Erasure;
 using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Features;
-using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.History;
 using OrleansMl.Storage.Maintenance;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Operations.Failovers;
-using OrleansMl.Storage.Registry;
 using OrleansMl.Storage.Security;
 using OrleansMl.Storage.Serving;
 using OrleansMl.Storage.Tracking;
@@ -104,24 +98,16 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IDiskReserve, DiskReserve>();
         services.AddSingleton<IArtifactReferences, SqlArtifactReferences>();
         services.AddSingleton<ITrackedFiles, SqlTrackedFiles>();
-        services.AddSingleton<IRegistryStore, SqlRegistryStore>();
-        services.AddSingleton<ILoggedModelStore, SqlLoggedModelStore>();
-        services.AddSingleton<Core.Tracking.ITrackingPurgeListener, ArtifactPurge>();
         services.AddSingleton<IEvaluationDatasetStore, SqlEvaluationDatasetStore>();
         services.AddSingleton<Core.Tracking.ITrackingPurgeListener, SqlEvaluationDatasetStore>();
         services.AddSingleton<IScorerStore, SqlScorerStore>();
         services.AddSingleton<Core.Tracking.ITrackingPurgeListener, SqlScorerStore>();
         services.AddSingleton<ITrainingMetricsStore, SqlTrainingMetricsStore>();
         services.AddSingleton<IFeedbackStore, SqlFeedbackStore>();
-        services.AddSingleton<Core.Labeling.Manual.ILabelLog, Labeling.SqlLabelLog>();
         services.AddSingleton<IQualityStore, SqlQualityStore>();
         services.AddSingleton<IOutcomeRowStore, SqlOutcomeRowStore>();
         services.AddSingleton<ILoopHistory, SqlLoopHistory>();
         services.AddSingleton<IPredictionSamples, SqlPredictionSamples>();
-        services.AddSingleton<
-            Core.Retraining.Explanations.IPredictionLookup,
-            SqlPredictionLookup
-        >();
         services.AddSingleton<Blocks.IRowMigration, Serving.Predictions.PredictionMigration>();
         services.AddSingleton<IHistoryStore, SqlHistoryStore>();
         services.AddSingleton<IAuditLog, SqlAuditLog>();
@@ -134,7 +120,7 @@ public static class StorageServiceCollectionExtensions
         services.AddEvents();
         services.AddMaintenance(options.Database.Provider);
         services.AddTracking(options.Tracking);
-        services.AddFederated(options.Federated);
+        services.AddSingleton(options.Federated);
         return services.AddArtifacts(options);
     }
 
@@ -181,7 +167,6 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IEventLog, SqlEventLog>();
         services.AddAlias<IEventPublisher, IEventLog>();
         services.AddSingleton<IConsumerGroups, SqlConsumerGroups>();
-        services.AddSingleton<IKeyStore, SqlKeyStore>();
         services.AddHostedService<EventListener>();
         services.AddHostedService<EventUpkeep>();
     }
@@ -200,26 +185,6 @@ public static class StorageServiceCollectionExtensions
         services.AddAlias<ITrackingRetention, TrackingRetention>();
         services.AddHostedService(provider => provider.GetRequiredService<TrackingRetention>());
     }
-
-    private static void AddFederated(
-        this IServiceCollection services,
-        FederatedStorageOptions options
-    )
-    {
-        services.AddSingleton(options);
-        services.AddSingleton<IUpdateLedger, SqlUpdateLedger>();
-        services.AddSingleton<SqlDeviceRegistry>();
-        services.AddAlias<IDeviceRegistry, SqlDeviceRegistry>();
-        services.AddAlias<IKnownDevices, SqlDeviceRegistry>();
-        services.AddSingleton<IRoundHistory, SqlRoundHistory>();
-        services.AddSingleton<ISecureMessages, SqlSecureMessages>();
-    }
-
-    /// <summary>Registers an existing service under another type.</summary>
-    private static void AddAlias<TName, TService>(this IServiceCollection services)
-        where TName : class
-        where TService : TName =>
-        services.AddSingleton<TName>(provider => provider.GetRequiredService<TService>());
 
     private static IServiceCollection AddArtifacts(
         this IServiceCollection services,

@@ -6,6 +6,8 @@ using OrleansMl.Core.Training.Jobs.Scoring;
 using OrleansMl.Core.Training.Jobs.Simulation;
 using OrleansMl.Engines.Torch;
 using OrleansMl.Engines.Torch.Jobs;
+using OrleansMl.Worker.Backtests;
+using OrleansMl.Worker.Packaging;
 using OrleansMl.Worker.Simulation;
 using OrleansMl.Worker.Training;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Client.Federated;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Core.Training.Jobs.Simulation;
+using OrleansMl.Federated.Core.Simulation;
 
 namespace OrleansMl.Simulation;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Devices;
+using OrleansMl.Federated.Core.Simulation;
 
 namespace OrleansMl.Simulation;
 

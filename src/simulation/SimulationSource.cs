@@ -3,8 +3,8 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Devices;
+using OrleansMl.Federated.Core.Simulation;
 
 namespace OrleansMl.Simulation;
 

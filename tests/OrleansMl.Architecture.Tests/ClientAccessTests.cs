@@ -54,9 +54,9 @@ public sealed class ClientAccessTests
     public void Interfaces_between_silos_are_internal_or_closed()
     {
         var open = House
-            .Load("OrleansMl.Grains")
-            .GetTypes()
-            .Where(type => type.IsInterface && typeof(IAddressable).IsAssignableFrom(type))
+            .GrainProjectTypes.Where(type =>
+                type.IsInterface && typeof(IAddressable).IsAssignableFrom(type)
+            )
             .Where(type =>
                 type.GetMethods()
                     .Append((MemberInfo)type)

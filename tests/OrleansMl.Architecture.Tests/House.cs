@@ -8,9 +8,31 @@ internal static class House
     /// <summary>Every project that references Core may also use this one.</summary>
     private const string Platform = "OrleansMl.Platform";
 
-    /// <summary>The projects that each project may reference.</summary>
+    /// <summary>The projects in <c>src/Modules</c>.</summary>
+    public static string[] Modules { get; } =
+    [
+        .. Directory
+            .EnumerateFiles(
+                Path.Combine(SourceTree.Root, "src", "Modules"),
+                "*.csproj",
+                SearchOption.AllDirectories
+            )
+            .Select(path => Path.GetFileNameWithoutExtension(path)),
+    ];
+
+    /// <summary>The parts of modules that have no silo code.</summary>
+    public static string[] ModuleCores { get; } =
+    [.. Modules.Where(name => name.EndsWith(".Core", StringComparison.Ordinal))];
+
+    /// <summary>The types of all projects that may have grains.</summary>
+    public static IEnumerable<Type> GrainProjectTypes =>
+        Modules.Append("OrleansMl.Grains").SelectMany(name => Load(name).GetTypes());
+
+    /// <summary>The projects that each project may reference. No row of the kernel has a module, and no module has another.</summary>
     public static IReadOnlyDictionary<string, string[]> Allowed { get; } =
-        new Dictionary<string, string[]>
+        new Dictionary<string, string[]>(
+            Modules.Select(name => KeyValuePair.Create(name, AllowedOfModule(name)))
+        )
         {
             ["OrleansMl.Contracts"] = [],
             ["OrleansMl.Aspire.Hosting"] = [],
@@ -55,6 +77,7 @@ internal static class House
                 "OrleansMl.Core",
                 "OrleansMl.Services",
                 "OrleansMl.Gateway",
+                .. Modules,
             ],
             ["OrleansMl.Hosting"] =
             [
@@ -71,6 +94,7 @@ internal static class House
                 "OrleansMl.Console",
                 "OrleansMl.Engines.Onnx",
                 "OrleansMl.Client",
+                .. Modules,
             ],
             ["OrleansMl.Testing"] =
             [
@@ -93,6 +117,7 @@ internal static class House
                 "OrleansMl.Sockets",
                 "OrleansMl.Console",
                 "OrleansMl.Engines.Onnx",
+                .. Modules,
             ],
             ["OrleansMl.Worker"] =
             [
@@ -104,6 +129,7 @@ internal static class House
                 "OrleansMl.Devices",
                 "OrleansMl.Engines.Onnx",
                 "OrleansMl.Engines.Torch",
+                .. ModuleCores,
             ],
             ["OrleansMl.Client"] = ["OrleansMl.Contracts", "OrleansMl.Updates"],
             ["OrleansMl.Devices"] =
@@ -119,6 +145,7 @@ internal static class House
                 "OrleansMl.Core",
                 "OrleansMl.Client",
                 "OrleansMl.Devices",
+                .. ModuleCores,
             ],
         };
 
@@ -126,16 +153,20 @@ internal static class House
     public static IReadOnlyDictionary<string, string[]> Owners { get; } =
         new Dictionary<string, string[]>
         {
-            ["TorchSharp"] = ["OrleansMl.Engines.Torch"],
+            ["TorchSharp"] = ["OrleansMl.Engines.Torch", "OrleansMl.Worker"],
             ["Google.Protobuf"] =
             [
+                "OrleansMl.Federated",
+                "OrleansMl.Federated.Core",
+                "OrleansMl.Retraining.Core",
+                "OrleansMl.Worker",
                 "OrleansMl.Core",
                 "OrleansMl.Engines.Onnx",
                 "OrleansMl.Engines.Torch",
                 "OrleansMl.Gateway",
                 "OrleansMl.Client",
             ],
-            ["Grpc"] = ["OrleansMl.Gateway", "OrleansMl.Client"],
+            ["Grpc"] = ["OrleansMl.Gateway", "OrleansMl.Federated", "OrleansMl.Client"],
             ["Microsoft.ML.OnnxRuntime"] = ["OrleansMl.Engines.Onnx", "OrleansMl.Devices"],
             ["ParquetSharp"] = ["OrleansMl.Data"],
             // Hosting only names the types of the clients that an application can pass.
@@ -150,9 +181,10 @@ internal static class House
             ["AWSSDK"] = ["OrleansMl.Storage"],
             ["SkiaSharp"] = ["OrleansMl.Core"],
             ["Microsoft.ML.Tokenizers"] = ["OrleansMl.Updates"],
-            ["YamlDotNet"] = ["OrleansMl.Core", "OrleansMl.Storage"],
+            ["YamlDotNet"] = ["OrleansMl.Mlflow", "OrleansMl.Core", "OrleansMl.Storage"],
             ["Orleans.Runtime"] =
             [
+                .. Modules.Except(ModuleCores),
                 "OrleansMl.Services",
                 "OrleansMl.Grains",
                 "OrleansMl.Hosting",
@@ -186,4 +218,20 @@ internal static class House
                 r.StartsWith(o.Key, StringComparison.Ordinal) && !o.Value.Contains(project)
             )
         );
+
+    private static string[] AllowedOfModule(string name)
+    {
+        string[] logic = ["OrleansMl.Contracts", "OrleansMl.Updates", "OrleansMl.Core"];
+        return ModuleCores.Contains(name)
+            ? logic
+            :
+            [
+                .. logic,
+                "OrleansMl.Services",
+                "OrleansMl.Grains",
+                "OrleansMl.Storage",
+                "OrleansMl.Gateway",
+                $"{name}.Core",
+            ];
+    }
 }

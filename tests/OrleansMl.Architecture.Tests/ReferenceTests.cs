@@ -30,6 +30,23 @@ public sealed class ReferenceTests
     }
 
     [Fact]
+    public void Only_the_projects_above_the_modules_reference_one()
+    {
+        var users = Directory
+            .EnumerateDirectories(Path.Combine(SourceTree.Root, "src"), "OrleansMl.*")
+            .Select(folder => Path.GetFileName(folder))
+            .Where(name =>
+                File.ReadAllText(Path.Combine(SourceTree.Root, "src", name, $"{name}.csproj"))
+                    .Contains("/Modules/", StringComparison.Ordinal)
+            );
+
+        Assert.Equal(
+            ["OrleansMl.Cli", "OrleansMl.Console", "OrleansMl.Hosting", "OrleansMl.Worker"],
+            users.Order(StringComparer.Ordinal)
+        );
+    }
+
+    [Fact]
     public void The_project_reference_check_detects_a_violation() =>
         Assert.Equal(
             ["OrleansMl.Engines.Torch"],

@@ -17,9 +17,7 @@ public sealed class StateUpgradeTests
                 .GetValue(null)!;
         var named = upgrades.Cast<ITuple>().Select(upgrade => (string)upgrade[0]!).ToList();
         var states = House
-            .Load("OrleansMl.Grains")
-            .GetTypes()
-            .SelectMany(type => type.GetConstructors())
+            .GrainProjectTypes.SelectMany(type => type.GetConstructors())
             .SelectMany(constructor => constructor.GetParameters())
             .Where(parameter => parameter.ParameterType.Name == "IPersistentState`1")
             .Select(parameter => parameter.ParameterType.GenericTypeArguments[0].Name);

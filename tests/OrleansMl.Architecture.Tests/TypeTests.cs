@@ -11,10 +11,7 @@ public sealed partial class TypeTests
 {
     private static readonly Type[] GrainClasses =
     [
-        .. House
-            .Load("OrleansMl.Grains")
-            .GetTypes()
-            .Where(t => typeof(Grain).IsAssignableFrom(t) && !t.IsAbstract),
+        .. House.GrainProjectTypes.Where(t => typeof(Grain).IsAssignableFrom(t) && !t.IsAbstract),
     ];
 
     public static TheoryData<Type> Grains => [.. GrainClasses];
@@ -38,6 +35,8 @@ public sealed partial class TypeTests
     [Theory]
     [InlineData("OrleansMl.Core")]
     [InlineData("OrleansMl.Grains")]
+    [InlineData("OrleansMl.Federated.Core")]
+    [InlineData("OrleansMl.Retraining.Core")]
     public void Domain_logic_and_grains_open_no_file_connection_or_process(string project) =>
         Assert.Empty(Openers(project));
 

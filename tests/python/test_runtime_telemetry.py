@@ -16,7 +16,7 @@ print("imported with", os.environ.get("{VARIABLE}"))
 def disable_telemetry_events():
     print("events disabled")
 """
-PYFUNC = ROOT / "src/OrleansMl.Gateway/Mlflow/Artifacts/orleansml_pyfunc.py"
+PYFUNC = ROOT / "src/Modules/OrleansMl.Mlflow/Artifacts/orleansml_pyfunc.py"
 
 
 def run(command, cwd):

@@ -2,9 +2,9 @@ using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Core.Federated.Measurements;
 using OrleansMl.Core.Reports.Performance;
+using OrleansMl.Federated.Core.Configuration;
+using OrleansMl.Federated.Core.Measurements;
 
 namespace OrleansMl.Cli.Federated;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Serving.Backtests;
-using OrleansMl.Core.Backtests;
+using OrleansMl.Retraining.Core.Backtests;
 
 namespace OrleansMl.Cli.Models;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Federated.Core.Packaging;
 
 namespace OrleansMl.Cli.Models;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving.Retraining;
-using OrleansMl.Core.Retraining.Reporting;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Retraining.Core.Reporting;
 using static System.FormattableString;
 
 namespace OrleansMl.Cli.Models;

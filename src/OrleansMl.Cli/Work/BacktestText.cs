@@ -1,6 +1,6 @@
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts.Serving.Backtests;
-using OrleansMl.Core.Backtests;
+using OrleansMl.Retraining.Core.Backtests;
 
 [assembly: ResultText<BacktestText, BacktestResult>(BacktestDocument.Kind)]
 

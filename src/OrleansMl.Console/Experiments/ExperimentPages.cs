@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Gateway.Experiments;
-using OrleansMl.Gateway.Mlflow;
 using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Experiments;

@@ -4,11 +4,12 @@ using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Registry;
 using OrleansMl.Core.Tracking;
-using OrleansMl.Gateway.Mlflow;
-using OrleansMl.Gateway.Mlflow.Artifacts;
+using OrleansMl.Gateway.Experiments;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Mlflow.Artifacts;
+using OrleansMl.Mlflow.Protocol;
+using OrleansMl.Mlflow.Stores;
 
 namespace OrleansMl.Console.Experiments;
 

@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
-using OrleansMl.Gateway.Federated;
+using OrleansMl.Federated.Routes;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 

@@ -4,8 +4,8 @@ using OrleansMl.Console.Security;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Federated;
 using OrleansMl.Core.Security;
+using OrleansMl.Federated.Core;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 

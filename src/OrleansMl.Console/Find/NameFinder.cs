@@ -9,7 +9,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Tracking.Search;
-using OrleansMl.Gateway.Mlflow;
+using OrleansMl.Gateway.Experiments;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Work;
 

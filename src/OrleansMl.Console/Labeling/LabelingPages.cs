@@ -6,11 +6,12 @@ using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
-using OrleansMl.Gateway.Labeling.Manual;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Services.Labeling;
-using OrleansMl.Services.Labeling.Manual;
+using OrleansMl.Labeling.Documents;
+using OrleansMl.Labeling.Manual;
+using OrleansMl.Labeling.Routes;
+using OrleansMl.Labeling.Votes;
 
 namespace OrleansMl.Console.Labeling;
 

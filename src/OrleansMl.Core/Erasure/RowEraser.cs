@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Datasets.Identity;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Erasure.Links;
-using OrleansMl.Core.Labeling;
 
 namespace OrleansMl.Core.Erasure;
 

@@ -5,6 +5,9 @@ namespace OrleansMl.Core.Security;
 /// <summary>The secrets shared by a cluster's silos, used for mutual authentication and to sign cluster tokens. They are created once, in the cluster's database.</summary>
 public interface IClusterKeys
 {
+    /// <summary>No token that a device key has signed is valid for longer.</summary>
+    const int MaxDeviceTokenDays = 365;
+
     /// <summary>Reads the keys, newest first, creating the first if none exists. Silos that start concurrently get the same key.</summary>
     /// <exception cref="UnavailableException">The database is not responding.</exception>
     Task<IReadOnlyList<ClusterKey>> ReadAsync(CancellationToken cancellationToken);

@@ -69,4 +69,7 @@ public static class Accelerators
             Cpu => 1,
             _ => 2,
         };
+
+    /// <summary>Returns the name of a slot's silo.</summary>
+    public static string SiloOf(string slot) => slot[..slot.IndexOf('/', StringComparison.Ordinal)];
 }

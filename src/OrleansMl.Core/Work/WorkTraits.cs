@@ -32,6 +32,15 @@ public sealed record WorkTraits
     /// <summary>Whether finished tasks are by-products, which do not keep their project from being deleted.</summary>
     public bool IsLeftover { get; init; }
 
+    /// <summary>Whether its results hold rows or weights. An erasure then deletes each task that read an erased row, even if it finds no identifier.</summary>
+    public bool KeepsRows { get; init; }
+
+    /// <summary>For a kind that purges its uploaded tables when it ends: reads their columns from a JSON result. Null for any other kind.</summary>
+    public Func<string, IReadOnlyList<string>>? ReadUploadedColumns { get; init; }
+
+    /// <summary>Whether its result <c>dataset</c> is computed from its inputs alone, so that a backfill may read it.</summary>
+    public bool DerivesDataset { get; init; }
+
     /// <summary>Whether an unfinished task blocks the deletion of the resources that it uses.</summary>
     public bool ProtectsResources { get; init; } = true;
 }

@@ -1,8 +1,8 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Identity;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Labeling;
 using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Erasure;

@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Graphs.Running;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 

@@ -1,9 +1,9 @@
 using System.Buffers;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Graphs.Running;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 

@@ -1,8 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Federated.Rounds.FixedPoint;
-using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Core.Averaging;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Engines.Torch.Models;

@@ -1,5 +1,4 @@
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Federated.Rounds.Robust;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Monitoring;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Services.Serving;

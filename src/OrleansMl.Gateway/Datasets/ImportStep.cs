@@ -33,6 +33,8 @@ internal sealed class ImportStep(
 
     public override string Name => "import";
 
+    public override StepData Data => StepData.Fetched;
+
     public override IReadOnlyList<string> ResultFields => ["dataset", "rows", "files"];
 
     protected override void Check(ImportStepDocument document)

@@ -17,6 +17,8 @@ internal sealed class SyncStep(IGrainFactory grains, ImportTasks imports, TimePr
 
     public override string Name => "sync";
 
+    public override StepData Data => StepData.Fetched;
+
     public override IReadOnlyList<string> ResultFields => ["dataset", "rows", "newRows"];
 
     public override string GetExecutionId(string id) => $"work/{id}";

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Experiments;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Tracking.Search;
-using OrleansMl.Gateway.Mlflow;
 
 namespace OrleansMl.Gateway.Experiments;
 

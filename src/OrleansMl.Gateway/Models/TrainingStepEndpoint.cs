@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Graphs.Running;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Gradients;
+using OrleansMl.Core.Graphs.Running;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 

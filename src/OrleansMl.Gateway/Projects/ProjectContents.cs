@@ -2,9 +2,9 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Registry;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
+using OrleansMl.Services.Deletion;
 
 namespace OrleansMl.Gateway.Projects;
 
@@ -13,7 +13,7 @@ internal sealed class ProjectContents(
     ICatalog catalog,
     IEventLog events,
     ITrackingStore tracking,
-    IRegistryStore registry
+    IEnumerable<IModelRegistry> registries
 )
 {
     private static readonly (string Rows, ResourceKind Kind)[] Catalogued =
@@ -56,11 +56,14 @@ internal sealed class ProjectContents(
                 return $"{trashed.Key.TrimEnd()} (in the trash)";
         }
 
-        // A model without versions is not in the catalog, and an MLflow name can have a prefix that its model's name lacks.
-        foreach (var model in await registry.ListAsync(cancellationToken))
+        // A model without versions is not in the catalog, and its registered name can have a prefix that its model's name lacks.
+        foreach (var registry in registries)
         {
-            if (model.Name.StartsWith(prefix, StringComparison.Ordinal))
-                return $"registered model '{model.Name}'";
+            foreach (var (_, name) in await registry.ListAsync(cancellationToken))
+            {
+                if (name.StartsWith(prefix, StringComparison.Ordinal))
+                    return $"registered model '{name}'";
+            }
         }
 
         foreach (

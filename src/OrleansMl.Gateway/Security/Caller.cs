@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Code;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Tasks;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Services.Limits;
 

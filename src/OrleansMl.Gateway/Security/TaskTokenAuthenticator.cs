@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Code;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Tasks;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Services.Code;
 using OrleansMl.Services.Limits;
+using OrleansMl.Services.Work.Tokens;
 
 namespace OrleansMl.Gateway.Security;
 

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Effects;
 using OrleansMl.Services.Deletion;
@@ -7,15 +6,14 @@ using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Deletion.Rules;
 using OrleansMl.Services.Effects;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Publishing;
-using OrleansMl.Services.Serving.Prediction;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Deletion;
 
 /// <summary>Registers deletion on a silo.</summary>
 public static class DeletionServiceCollectionExtensions
 {
-    /// <summary>Adds <see cref="IDeletions"/>, its rules and its periodic sweep.</summary>
+    /// <summary>Adds <see cref="IDeletions"/> and its periodic sweep. Each subject adds the rules for its own resources.</summary>
     public static IServiceCollection AddOrleansMlDeletion(this IServiceCollection services)
     {
         services.AddCheckedOptions<DeletionOptions>(DeletionOptions.Section);
@@ -35,14 +33,9 @@ public static class DeletionServiceCollectionExtensions
         services.AddSingleton<ExpiryPlanner>();
         services.AddSingleton<RetentionSettings>();
         services.AddSingleton<ResourceUsers>();
-        services.AddSingleton<FlowUsages>();
         services.AddSingleton<TrashBin>();
         services.AddSingleton<TrashRows>();
         services.AddSingleton<LineageStubs>();
-        services.AddSingleton<ModelCleanup>();
-        services.AddSingleton<HeldVersions>();
-        services.AddSingleton<CalledVersions>();
-        services.AddSingleton<ModelBelongings>();
         services.AddSingleton<RetentionPins>();
         services.AddSingleton<PurgedShares>();
 
@@ -52,26 +45,11 @@ public static class DeletionServiceCollectionExtensions
             provider.GetRequiredService<IChangeEffects>
         ));
         services.AddSingleton<ModelEffects>();
-        services.AddSingleton<DeviceEffects>();
-        services.TryAddSingleton<DevicePublications>();
         services.AddSingleton<DatasetEffects>();
         services.AddSingleton<FeatureViewEffects>();
 
-        // A project's resources are deleted in this order, and restored in reverse.
         services.AddSingleton<DeletionRule, ProjectRule>();
-        services.AddSingleton<DeletionRule, FlowRule>();
-        services.AddSingleton<DeletionRule, ScheduleRule>();
         services.AddSingleton<DeletionRule, TaskRule>();
-        services.AddSingleton<DeletionRule, FederatedJobRule>();
-        services.AddSingleton<DeletionRule, JobRule>();
-        services.AddSingleton<DeletionRule, RunRule>();
-        services.AddSingleton<DeletionRule, LabelingRule>();
-        services.AddSingleton<DeletionRule, FeatureViewRule>();
-        services.AddSingleton<DeletionRule, ModelRule>();
-        services.AddSingleton<DeletionRule, DatasetRule>();
-        services.AddSingleton<DeletionRule, TopicRule>();
-        services.AddSingleton<DeletionRule, TrackedRunRule>();
-        services.AddSingleton<DeletionRule, ExperimentRule>();
         return services;
     }
 }

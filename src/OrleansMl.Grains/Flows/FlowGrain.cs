@@ -13,11 +13,10 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Schedules;
-using OrleansMl.Services.Code;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Retraining;
+using OrleansMl.Services.Work.Tokens;
 
 namespace OrleansMl.Grains.Flows;
 
@@ -328,9 +327,7 @@ internal sealed partial class FlowGrain(
         CancellationToken cancellationToken
     ) =>
         Plan.Document.IfNewEvents is not { } model
-        || await ServiceProvider
-            .GetRequiredService<TopicCycles>()
-            .IsDueAsync(model, cancellationToken);
+        || await causes.HasNewEventsAsync(model, cancellationToken);
 
     protected override async Task SubmitAsync(
         ScheduleFiring firing,
@@ -393,7 +390,7 @@ internal sealed partial class FlowGrain(
     /// <summary>If the flow runs code, requires that the caller may do so and returns the caller; a run's parameters can change what the code does.</summary>
     private string? AuthorizeCode(FlowPlan plan) =>
         steps.RunsCode(plan)
-            ? ServiceProvider.GetRequiredService<CodeAccess>().Require(Name)
+            ? ServiceProvider.GetRequiredService<ICodeAccess>().Require(Name)
             : null;
 
     private FlowState WithCaller() =>

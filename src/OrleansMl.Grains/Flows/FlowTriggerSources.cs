@@ -2,18 +2,16 @@ using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Flows;
-using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Flows;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
-using OrleansMl.Services.Monitoring;
+using OrleansMl.Services.Flows;
 
 namespace OrleansMl.Grains.Flows;
 
 /// <summary>Handles a flow's triggers other than its schedule: subscribes to their sources and checks them for changes.</summary>
-internal sealed class FlowTriggerSources(IGrainFactory grains, CycleTriggers cycles)
+internal sealed class FlowTriggerSources(IGrainFactory grains, IEnumerable<ICycleSource> cycles)
 {
     /// <summary>Records the current value of each newly added trigger, so that existing data does not start a run.</summary>
     public async Task<IReadOnlyDictionary<string, string>> InitializeLastSeenAsync(
@@ -45,6 +43,10 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, CycleTriggers cyc
         }
         return null;
     }
+
+    /// <inheritdoc cref="ICycleSource.HasNewEventsAsync"/>
+    public ValueTask<bool> HasNewEventsAsync(string model, CancellationToken cancellationToken) =>
+        cycles.ToAsyncEnumerable().AnyAsync(async (source, token) => await source.HasNewEventsAsync(model, token), cancellationToken);
 
     /// <summary>Lists the unblocked dataset versions that a backfill covers.</summary>
     public async Task<List<(string Cause, DateTimeOffset Due)>> ListAsync(
@@ -203,15 +205,13 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, CycleTriggers cyc
 
         if (trigger.Outcomes is { } model)
         {
-            var serving = await grains
-                .GetGrain<IModelServingGrain>(model)
-                .GetAsync(cancellationToken);
-            var cycle = QualityPolicies.RetrainingOf(serving.Policy) is { } policy
-                ? await cycles.FindDueAsync(model, policy, cancellationToken)
-                : null;
-            return cycle is not null && cycle != seen
-                ? ($"{trigger.Subject}/{cycle}", cycle)
-                : null;
+            foreach (var source in cycles)
+            {
+                if (await source.FindDueAsync(model, cancellationToken) is { } cycle && cycle != seen)
+                    return ($"{trigger.Subject}/{cycle}", cycle);
+            }
+
+            return null;
         }
 
         // Topic events are pushed to the flow, not polled.

@@ -38,12 +38,7 @@ public static class LinkSiloBuilderExtensions
 
         AddRestartedPeerCheck(services);
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, LinkLifecycle>();
-        services.AddSingleton<IIncomingGrainCallFilter>(provider =>
-            ActivatorUtilities.CreateInstance<MembershipGate>(
-                provider,
-                typeof(LinkService).Assembly
-            )
-        );
+        services.AddSingleton<IIncomingGrainCallFilter, MembershipGate>();
         builder.AddOutgoingGrainCallFilter<OutageCallFilter>();
         return builder.AddGrainService<LinkService>().AddGrainService<RelayService>();
     }

@@ -1,9 +1,9 @@
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Services.Deletion;
-using OrleansMl.Services.Publishing;
 
 namespace OrleansMl.Grains.Models;
 
@@ -100,7 +100,7 @@ internal sealed partial class ModelGrain : ITrashableModelGrain
     /// <summary>Keeps a new model from taking over the state of one in the trash.</summary>
     private Task RequireFreeNameAsync(CancellationToken cancellationToken) =>
         _state.Current is { Trashed: [_, ..] } state && !state.Exists()
-            ? TrashedModels.RequireNoStateAsync(GrainFactory, Name, cancellationToken)
+            ? ServiceProvider.GetRequiredService<TrashedModels>().RequireNoStateAsync(Name, cancellationToken)
             : Task.CompletedTask;
 
     /// <summary>Releases the records, files and datasets of deleted versions. Every step is idempotent.</summary>
@@ -117,9 +117,8 @@ internal sealed partial class ModelGrain : ITrashableModelGrain
                 await GrainFactory
                     .GetGrain<IDatasetGrain>(dataset.Name)
                     .ReleaseAsync(owner, cancellationToken);
-            await GrainFactory
-                .GetGrain<IDeviceVersionGrain>($"{Name}@{number}")
-                .DeleteAsync(cancellationToken);
+            foreach (var attachment in ServiceProvider.GetServices<ModelAttachment>())
+                await attachment.PurgeVersionAsync(new(Name, number), cancellationToken);
             await references.ReleaseAsync(owner, cancellationToken);
             await VersionGrain(number).DeleteAsync(cancellationToken);
             await GrainFactory

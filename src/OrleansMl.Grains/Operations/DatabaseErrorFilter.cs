@@ -2,11 +2,12 @@ using System.Data.Common;
 using Orleans.Serialization;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Operations;
 
 /// <summary>Lets a database driver's error leave OrleansMl's grains as an <see cref="UnavailableException"/>, which every caller knows.</summary>
-internal sealed class DatabaseErrorFilter : IIncomingGrainCallFilter
+internal sealed class DatabaseErrorFilter(OwnAssemblies own) : IIncomingGrainCallFilter
 {
     /// <summary>Orleans replaces an exception from any other namespace than System, Microsoft and Azure with a <c>CodecNotFoundException</c>.</summary>
     public static void AllowOwnExceptions(ExceptionSerializationOptions options) =>
@@ -26,7 +27,7 @@ internal sealed class DatabaseErrorFilter : IIncomingGrainCallFilter
         var running = context.Invoke();
         return
             running.IsCompletedSuccessfully
-            || context.TargetContext.GrainInstance?.GetType().Assembly != GetType().Assembly
+            || !own.Contains(context.TargetContext.GrainInstance?.GetType())
             ? running
             : TranslateAsync(running);
     }

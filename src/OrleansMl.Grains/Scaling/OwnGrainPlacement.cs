@@ -3,14 +3,13 @@ using System.Globalization;
 using Orleans.Metadata;
 using Orleans.Placement;
 using Orleans.Runtime.Placement;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Scaling;
 
 /// <summary>Applies the placement rules that hold for all of OrleansMl's grains, and for none of a hosting application's.</summary>
-internal sealed class OwnGrainPlacement : IPlacementStrategyResolver, IGrainPropertiesProvider
+internal sealed class OwnGrainPlacement(OwnAssemblies own) : IPlacementStrategyResolver, IGrainPropertiesProvider
 {
-    private const string Namespace = $"{nameof(OrleansMl)}.{nameof(Grains)}.";
-
     // A placement attribute would be published to the cluster, where a silo of the previous release could not resolve it.
     public bool TryResolvePlacementStrategy(
         GrainType grainType,
@@ -20,7 +19,7 @@ internal sealed class OwnGrainPlacement : IPlacementStrategyResolver, IGrainProp
     {
         result =
             properties?.Properties is { } values
-            && IsOurs(values.GetValueOrDefault(WellKnownGrainTypeProperties.FullTypeName))
+            && own.ContainsName(values.GetValueOrDefault(WellKnownGrainTypeProperties.FullTypeName))
             && !values.ContainsKey(WellKnownGrainTypeProperties.PlacementStrategy)
                 ? new WarmSiloPlacement()
                 : null;
@@ -34,12 +33,9 @@ internal sealed class OwnGrainPlacement : IPlacementStrategyResolver, IGrainProp
         Dictionary<string, string> properties
     )
     {
-        if (IsOurs(grainClass.FullName))
+        if (own.Contains(grainClass))
             properties[WellKnownGrainTypeProperties.Immovable] = ((byte)ImmovableKind.Any).ToString(
                 CultureInfo.InvariantCulture
             );
     }
-
-    private static bool IsOurs(string? className) =>
-        className?.StartsWith(Namespace, StringComparison.Ordinal) is true;
 }

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
@@ -30,9 +29,9 @@ internal sealed class RunInputs(
     private IDatasetGrain Dataset => grains.GetGrain<IDatasetGrain>(spec.Dataset.Name);
 
     /// <summary>Charges a new run to its dataset's privacy budget, if any, and checks that the dataset exists and the model's name is free.</summary>
-    public async Task AdmitAsync(ICatalog catalog, CancellationToken cancellationToken)
+    public async Task AdmitAsync(TrashedModels trashed, CancellationToken cancellationToken)
     {
-        await TrashedModels.RequireFreeNameAsync(grains, catalog, spec.Model, cancellationToken);
+        await trashed.RequireFreeNameAsync(spec.Model, cancellationToken);
 
         // The charge is durable before the run exists. A run's ID is never reused, so repeating it after a crash is safe.
         if (spec.DatasetPolicy is not null)

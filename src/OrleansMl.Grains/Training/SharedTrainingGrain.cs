@@ -1,6 +1,6 @@
 using Orleans.Concurrency;
 using Orleans.Placement;
-using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Averaging;
 using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training.Distributed;

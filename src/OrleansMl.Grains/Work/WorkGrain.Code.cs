@@ -2,11 +2,11 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Code;
+using OrleansMl.Core.Security.Tasks;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Code;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.Tokens;
 
 namespace OrleansMl.Grains.Work;
 
@@ -21,7 +21,7 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
     // Unlike the task's files, the uploads that its document names cannot be downloaded by hash: a client can name any hash.
     private string CodeHolder => $"code/{Owner}";
 
-    private CodeAccess CodeAccess => provider.GetRequiredService<CodeAccess>();
+    private ICodeAccess CodeAccess => provider.GetRequiredService<ICodeAccess>();
 
     public Task<string?> VerifyTokenAsync(
         int attempt,

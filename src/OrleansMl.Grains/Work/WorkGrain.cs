@@ -8,6 +8,7 @@ using OrleansMl.Core.Code;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Tasks;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;

@@ -9,7 +9,7 @@ using OrleansMl.Services.Security;
 namespace OrleansMl.Hosting.Applications;
 
 /// <summary>Authenticates calls to OrleansMl's grains, and removes the <see cref="CallerHeaders"/> from all other calls.</summary>
-internal sealed class AppGrainCalls(
+internal sealed class AppGrainCalls(OwnAssemblies own, 
     GrainCallGuard guard,
     SiloConfiguration configuration,
     IOptions<ClusterTokenOptions> tokens,
@@ -28,7 +28,7 @@ internal sealed class AppGrainCalls(
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
-        if (PrefixedGrainTypes.IsOurs(context))
+        if (PrefixedGrainTypes.IsOurs(context, own))
             return InvokeOursAsync(context);
 
         return CallerHeaders.ArePresent ? InvokeWithoutCallerAsync(context) : context.Invoke();

@@ -6,13 +6,13 @@ using OrleansMl.Services.Security;
 namespace OrleansMl.Hosting.Applications;
 
 /// <summary>Proves to OrleansMl's grains that a call comes from a silo. The application's grains never receive the proof.</summary>
-internal sealed class AppProofFilter(ClusterKeyRing keys) : IOutgoingGrainCallFilter
+internal sealed class AppProofFilter(OwnAssemblies own, ClusterKeyRing keys) : IOutgoingGrainCallFilter
 {
     private readonly SiloProofFilter _proof = new(keys);
 
     public Task Invoke(IOutgoingGrainCallContext context)
     {
-        if (PrefixedGrainTypes.IsOurs(context))
+        if (PrefixedGrainTypes.IsOurs(context, own))
             return AppTraces.IsTracing || (IsFromAppGrain(context) && CallerHeaders.ArePresent)
                 ? InvokeWithHeadersAsync(context)
                 : _proof.Invoke(context);

@@ -39,7 +39,7 @@ internal static class AppServices
 
         services.AddSingleton(settings);
         services.AddKeyedSingleton(
-            GrainsSiloBuilderExtensions.ConfigurationKey,
+            CheckedOptions.ConfigurationKey,
             configuration.Root
         );
         services.AddSingleton(_ => settings.LockData());
@@ -81,8 +81,6 @@ internal static class AppServices
                 .AddAssembly(typeof(ITrainingPoolGrain).Assembly)
                 .AddAssembly(typeof(OrleansMlContext).Assembly)
                 .AddAssembly(typeof(GrainStorageNames).Assembly)
-                .AddAssembly(typeof(GrainTypeNames).Assembly)
-                .AddAssembly(typeof(GrainsSiloBuilderExtensions).Assembly)
         );
         // Orleans uses the first provider that knows a class.
         services.Insert(0, ServiceDescriptor.Singleton<IGrainTypeProvider, PrefixedGrainTypes>());

@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
+using OrleansMl.Gateway.Modules;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Operations;
@@ -62,7 +63,7 @@ internal sealed record AppSettings(
         DataDirectory? locked = null;
         try
         {
-            var values = Flatten(section);
+            var values = Flatten(section, options.Modules);
             var publicUrl = CheckUrl(Take(values, nameof(options.PublicUrl), options.PublicUrl));
             if (Take(values, nameof(options.DataDirectory), options.DataDirectory) is { } folder)
                 values[DataKey] = folder;
@@ -80,6 +81,7 @@ internal sealed record AppSettings(
             var root = new ConfigurationBuilder().AddInMemoryCollection(values).Build();
             var configuration = SiloConfiguration.Read(
                 root,
+                options.Modules,
                 pod: null,
                 file: null,
                 options.Clients
@@ -106,7 +108,7 @@ internal sealed record AppSettings(
     /// <summary>Returns the locked folder. Locking it only at startup lets tools such as <c>dotnet ef</c> build a running application's host.</summary>
     public DataDirectory LockData() => LockedData ?? LockPrivate(DataPath);
 
-    private static Dictionary<string, string?> Flatten(IConfiguration section)
+    private static Dictionary<string, string?> Flatten(IConfiguration section, SiloModules modules)
     {
         if (Array.Find(StandaloneKeys, key => section.GetSection(key).Exists()) is { } ignored)
             throw new ConfigurationException([
@@ -114,7 +116,7 @@ internal sealed record AppSettings(
             ]);
 
         // Some sections are below OrleansMl in the standalone server too. An application does not repeat that name.
-        var nested = ConfigurationSections
+        var nested = new ConfigurationSections(modules)
             .Below(Section)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
         var values = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);

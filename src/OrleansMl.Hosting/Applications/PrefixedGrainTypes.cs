@@ -1,18 +1,17 @@
 using System.Reflection;
 using Orleans.Metadata;
-using OrleansMl.Grains;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Hosting.Applications;
 
 /// <inheritdoc cref="GrainTypeNames"/>
-internal sealed class PrefixedGrainTypes(IServiceProvider services) : IGrainTypeProvider
+internal sealed class PrefixedGrainTypes(OwnAssemblies own, IServiceProvider services) : IGrainTypeProvider
 {
     public bool TryGetGrainType(Type type, out GrainType grainType)
     {
         grainType = default;
         if (
-            type.Assembly != typeof(GrainsSiloBuilderExtensions).Assembly
+            !own.Contains(type)
             || type.GetCustomAttribute<GrainTypeAttribute>() is not { } declared
         )
             return false;
@@ -24,14 +23,10 @@ internal sealed class PrefixedGrainTypes(IServiceProvider services) : IGrainType
     }
 
     /// <summary>Returns whether a call goes to one of OrleansMl's grains or grain services.</summary>
-    public static bool IsOurs(IGrainCallContext call) =>
+    public static bool IsOurs(IGrainCallContext call, OwnAssemblies own) =>
         GrainTypeNames.HasPrefix(call.TargetId.Type)
         || (
             call.TargetId.IsSystemTarget()
-            && call.Request.GetInterfaceType().Assembly is var assembly
-            && (
-                assembly == typeof(GrainTypeNames).Assembly
-                || assembly == typeof(GrainsSiloBuilderExtensions).Assembly
-            )
+            && own.Contains(call.Request.GetInterfaceType())
         );
 }

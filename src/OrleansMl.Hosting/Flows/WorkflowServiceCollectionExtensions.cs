@@ -1,9 +1,6 @@
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Flows;
-using OrleansMl.Services.Retraining;
-using OrleansMl.Services.Retraining.Explanations;
-using OrleansMl.Services.Retraining.Reporting;
 
 namespace OrleansMl.Hosting.Flows;
 
@@ -16,7 +13,6 @@ internal static class WorkflowServiceCollectionExtensions
     )
     {
         services.AddHostedService<ClockJumps>();
-        services.AddRetraining().AddRetrainingReports().AddStoredExplanations();
 
         // A flow run only waits for its steps, so high concurrency is cheap.
         services.AddOrleansMlFlows(options =>

@@ -3,7 +3,6 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Hosting.Operations;
 
@@ -27,9 +26,9 @@ internal sealed class ConfigurationReader(IConfiguration configuration)
     }
 
     /// <summary>Reports unknown sections under a parent, or at the root if the parent is empty.</summary>
-    public void CheckSections(string parent)
+    public void CheckSections(ConfigurationSections sections, string parent)
     {
-        var known = ConfigurationSections.Below(parent);
+        var known = sections.Below(parent);
         var children = parent.Length == 0 ? configuration : configuration.GetSection(parent);
         foreach (var section in children.GetChildren())
         {

@@ -12,6 +12,7 @@ using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Data;
 using OrleansMl.Engines.Onnx.Serving;
 using OrleansMl.Gateway;
+using OrleansMl.Gateway.Modules;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Grains.Datasets;
 using OrleansMl.Grains.Models;
@@ -20,7 +21,6 @@ using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Training;
 using OrleansMl.Grains.Work;
 using OrleansMl.Services.Events;
-using OrleansMl.Services.Federated;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Reports;
@@ -33,7 +33,7 @@ using OrleansMl.Storage;
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>All configuration sections bound to options. Drives binding, unknown-section errors and docs/reference/configuration.md.</summary>
-internal static class ConfigurationSections
+internal sealed class ConfigurationSections(SiloModules modules)
 {
     /// <summary>The section of <see cref="StorageOptions"/>.</summary>
     public const string Storage = "Storage";
@@ -62,8 +62,7 @@ internal static class ConfigurationSections
         (CodeOptions.Section, () => new CodeOptions()),
     ];
 
-    /// <summary>Sections that the owning projects read and check for themselves, with their options' defaults.</summary>
-    public static IReadOnlyList<(string Section, Func<object> Create)> Others { get; } =
+    private static IReadOnlyList<(string Section, Func<object> Create)> OfKernel { get; } =
     [
         (Data, () => new DataOptions()),
         (Onnx, () => new OnnxEngineOptions()),
@@ -73,7 +72,6 @@ internal static class ConfigurationSections
         (DeletionOptions.Section, () => new DeletionOptions()),
         (TrainingRunOptions.Section, () => new TrainingRunOptions()),
         (TrainingPoolOptions.Section, () => new TrainingPoolOptions()),
-        (FederatedOptions.Section, () => new FederatedOptions()),
         (PredictorOptions.Section, () => new PredictorOptions()),
         (RebalancingOptions.Section, () => new RebalancingOptions()),
         (WatchOptions.Section, () => new WatchOptions()),
@@ -96,8 +94,11 @@ internal static class ConfigurationSections
         (ClusterTokenOptions.Section, () => new ClusterTokenOptions()),
     ];
 
+    /// <summary>Sections that the owning projects read and check for themselves, with their options' defaults.</summary>
+    public IReadOnlyList<(string Section, Func<object> Create)> Others { get; } = [.. modules.MergeSections(OfKernel)];
+
     /// <summary>Returns the valid child names of a section, or of the root if the parent is empty.</summary>
-    public static IReadOnlyCollection<string> Below(string parent)
+    public IReadOnlyCollection<string> Below(string parent)
     {
         var prefix = parent.Length == 0 ? "" : parent + ':';
         return
@@ -112,7 +113,7 @@ internal static class ConfigurationSections
     }
 
     /// <summary>Sections that hold nothing but sections.</summary>
-    public static IReadOnlyCollection<string> Parents =>
+    public IReadOnlyCollection<string> Parents =>
         [
             .. Held.Concat(Others)
                 .Select(section => section.Section)

@@ -1,12 +1,13 @@
 using System.Net;
+using OrleansMl.Code.Running;
 using OrleansMl.Console;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway;
+using OrleansMl.Gateway.Modules;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Platform;
-using OrleansMl.Services.Code;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
 
@@ -58,12 +59,15 @@ internal sealed class SiloConfiguration
         Silo.Roles.Contains(SiloRoles.Gateway)
         && Fill(ConsoleOptions.Section, new ConsoleOptions()).Enabled;
 
+    public required SiloModules Modules { get; init; }
+
     /// <summary>The root configuration, for sections bound elsewhere.</summary>
     public required IConfiguration Root { get; init; }
 
     /// <exception cref="ConfigurationException">The configuration is invalid; every error names its key.</exception>
     public static SiloConfiguration Read(
         IConfigurationRoot root,
+        SiloModules modules,
         string? pod,
         string? file,
         StorageClients? clients = null
@@ -91,16 +95,18 @@ internal sealed class SiloConfiguration
             Code = reader.Fill(CodeOptions.Section, new CodeOptions()),
             ConfigFile = file,
             Root = root,
+            Modules = modules,
         };
         if (!configuration.IsLocalOnly)
             configuration.Code.IsolateByDefault();
 
         // The owning projects bind and validate these. Only their keys are checked here.
-        foreach (var (section, create) in ConfigurationSections.Others)
+        var sections = new ConfigurationSections(modules);
+        foreach (var (section, create) in sections.Others)
             reader.Fill(section, create());
-        reader.CheckSections("");
-        foreach (var parent in ConfigurationSections.Parents)
-            reader.CheckSections(parent);
+        reader.CheckSections(sections, "");
+        foreach (var parent in sections.Parents)
+            reader.CheckSections(sections, parent);
         string[] errors =
         [
             .. reader.Errors,

@@ -15,7 +15,7 @@ namespace OrleansMl.Hosting.Training;
 internal sealed class AnalysisWork(SupervisorServices services, IGrainFactory grains)
     : IWork<AnalysisDocument, AnalysisWork.Result>
 {
-    public static WorkTraits Traits => new() { IsPart = true };
+    public static WorkTraits Traits => new() { KeepsRows = true, IsPart = true };
 
     /// <inheritdoc/>
     public async Task<Result> RunAsync(

@@ -15,7 +15,7 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
     : IWork<ScreeningJob, ScreeningResult>,
         IDerivedWork<ScreeningJob, ScreeningResult>
 {
-    public static WorkTraits Traits => new() { IsPart = true };
+    public static WorkTraits Traits => new() { KeepsRows = true, IsPart = true };
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindInputsAsync(

@@ -1,11 +1,11 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Options;
+using OrleansMl.Code.Running;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Training.Acceleration;
-using OrleansMl.Services.Code;
 
 namespace OrleansMl.Hosting.Training;
 

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Screening;
@@ -13,7 +12,6 @@ using OrleansMl.Hosting.Training.Acceleration;
 using OrleansMl.Hosting.Training.Jobs;
 using OrleansMl.Services.Erasure;
 using OrleansMl.Services.Features.Topics;
-using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Screening;
 using OrleansMl.Services.Training.Distributed;
@@ -92,10 +90,6 @@ internal static class SupervisionServiceCollectionExtensions
         });
         services.AddWork<AnalysisWork>(AnalysisDocument.Kind, options => options.Slots = _ => 0);
         services.AddSingleton<ISlotModelLoader, SlotModelLoader>();
-        services.AddSimulations(configuration.Silo.Roles.Contains(SiloRoles.Gateway));
-        services.AddSingleton<PackageStarts>();
-        services.AddSingleton<IDevicePackages, DevicePackages>();
-        services.AddWork<PackageWork>(PackageRequest.Kind, options => options.Slots = _ => 0);
         services.AddSingleton<CleanedDatasets>();
         services.AddWork<ScreeningJobWork>(ScreeningJob.Kind, options => options.Slots = _ => 0);
         services.AddWork<ScreeningWork>(ScreeningDocument.Kind, options =>
@@ -103,7 +97,6 @@ internal static class SupervisionServiceCollectionExtensions
             options.WaitsForComputeSlots = true;
             options.Slots = _ => trains ? 4 : 0;
         });
-        BacktestWork.Register(services);
         var trials = TrialSlots.Of(silo);
         services.AddSingleton(trials);
         services.AddSingleton(provider =>

@@ -34,7 +34,7 @@ internal sealed class TrialWork(
 
     public static WorkTraits Traits =>
         new()
-        {
+        { KeepsRows = true,
             IsPart = true,
             // A trial uses what its search uses.
             ProtectsResources = false,

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 
 namespace OrleansMl.Services.Bundles;
 

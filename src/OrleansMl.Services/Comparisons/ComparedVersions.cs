@@ -5,8 +5,8 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Comparisons.Files;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Federated;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Tasks;
 using OrleansMl.Services.Comparisons.Shards;
@@ -21,7 +21,7 @@ public sealed class ComparedVersions(
     ModelComparer comparer,
     IEnumerable<IVersionScorer> scorers,
     ILocalArtifacts artifacts,
-    IRoundEvaluator? evaluator = null
+    IModelFileEvaluator? evaluator = null
 )
 {
     private const string Model = "model/";

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using static System.FormattableString;
 
 namespace OrleansMl.Services.Comparisons;

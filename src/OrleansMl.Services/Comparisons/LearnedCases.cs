@@ -4,11 +4,11 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons.Rows;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Identity;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Datasets.Shards;
-using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Training;
 using OrleansMl.Updates.Values;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Retraining.Races;
+using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Outcomes.Races;
 
 namespace OrleansMl.Services.Comparisons;
 

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Retraining.Decisions;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Comparisons;

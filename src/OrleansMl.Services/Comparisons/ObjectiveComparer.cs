@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Federated;
+using OrleansMl.Core.Comparisons.Files;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
@@ -17,7 +17,7 @@ namespace OrleansMl.Services.Comparisons;
 internal sealed class ObjectiveComparer(
     ModelComparer comparer,
     ILocalArtifacts artifacts,
-    IRoundEvaluator? evaluator,
+    IModelFileEvaluator? evaluator,
     string? replacement
 )
 {

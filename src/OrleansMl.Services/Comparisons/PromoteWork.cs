@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Rollout;

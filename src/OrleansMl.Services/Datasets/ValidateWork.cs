@@ -27,7 +27,7 @@ public sealed class ValidateWork(
 
     public static WorkTraits Traits =>
         new()
-        {
+        { KeepsRows = true,
             SubjectPage = "datasets/{subject}",
             DeletedWith = DeletionKinds.Dataset,
             IsLeftover = true,

@@ -69,7 +69,7 @@ internal sealed class DatasetEffects(
         {
             if (
                 holder is { Kind: DeletionKinds.Model }
-                && await users.IsActiveAsync(holder, scan)
+                && await ActiveVersions.IsActiveAsync(grains, holder, () => users.ListDirectAsync(scan), scan)
                 && await AssessModelAsync(holder, candidate, scan.Token) is { } effect
             )
                 yield return effect;

@@ -1,18 +1,14 @@
 using System.Globalization;
-using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Events;
-using OrleansMl.Services.Learners;
 using OrleansMl.Services.Serving.Pipelines;
-using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Training.Online;
 
 namespace OrleansMl.Services.Effects;
@@ -24,8 +20,7 @@ internal sealed class ModelEffects(
     SubscriptionVersions subscriptions,
     PipelinePlans pipelines,
     OnlineContinuations online,
-    LearnerVersions learners,
-    DeviceEffects devices,
+    IEnumerable<ModelEffectSource> modules,
     TimeProvider time
 )
 {
@@ -43,10 +38,11 @@ internal sealed class ModelEffects(
             && await AssessTrafficAsync(change, alias, scan.Token) is { } traffic
         )
             yield return traffic;
-        await foreach (
-            var effect in devices.FindAsync(change, move, warning is not null, scan.Token)
-        )
-            yield return effect;
+        foreach (var module in modules)
+        {
+            await foreach (var effect in module.FindAsync(change, move, warning is not null, scan.Token))
+                yield return effect;
+        }
 
         foreach (var usage in await users.ListAsync(change.Resource, scan))
         {
@@ -72,11 +68,12 @@ internal sealed class ModelEffects(
             return Effect.Stays(user, $"It stays on version {previous}, which it names by number.");
         if (!move.Affects(usage.Reference))
             return null;
-        if (usage.Definition is FederatedJobSummary)
-            return Effect.Stays(
-                user,
-                "It keeps training its own weights, which become a later version. If it has promotion rules, it can move the alias again. Apps that name the job predict with them."
-            );
+        foreach (var module in modules)
+        {
+            if (await module.AssessAsync(usage, move, cancellationToken) is { } effect)
+                return effect;
+        }
+
         if (move.Resolve(usage.Reference) is not { } version)
             return Effect.AtRisk(
                 user,
@@ -87,12 +84,6 @@ internal sealed class ModelEffects(
 
         return usage.Definition switch
         {
-            ConsumerGroupSnapshot { Learner: not null } learner => await AssessLearnerAsync(
-                user,
-                learner,
-                version,
-                cancellationToken
-            ),
             ConsumerGroupSnapshot group => await AssessSubscriptionAsync(
                 user,
                 group,
@@ -152,16 +143,6 @@ internal sealed class ModelEffects(
         }
         return null;
     }
-
-    private async Task<Effect> AssessLearnerAsync(
-        Dependent user,
-        ConsumerGroupSnapshot learner,
-        int version,
-        CancellationToken cancellationToken
-    ) =>
-        await learners.FindObstacleAsync(learner, version, cancellationToken) is { } obstacle
-            ? Effect.Stays(user, obstacle)
-            : Effect.Follows(user, $"Its keys carry over to version {version}.");
 
     private async Task<Effect> AssessSubscriptionAsync(
         Dependent user,

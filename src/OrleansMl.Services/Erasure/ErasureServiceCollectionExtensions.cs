@@ -4,6 +4,7 @@ using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Erasure.Datasets;
 using OrleansMl.Services.Erasure.Links;
 using OrleansMl.Services.Erasure.Models;
+using OrleansMl.Services.Erasure.Steps;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Erasure;
@@ -19,20 +20,19 @@ internal static class ErasureServiceCollectionExtensions
             .AddSingleton<ImagePruning>()
             .AddSingleton<ImportSuppression>()
             .AddHostedService<ErasureCatchUp>()
-            .AddTransient<TableErasure>()
-            .AddTransient<DatasetErasure>()
+            .AddTransient<IErasureStep, EventErasure>().AddTransient<IErasureStep, EvaluationRecordErasure>().AddTransient<IErasureStep, SourceClosing>().AddTransient<IErasureStep, TableErasure>()
+            .AddTransient<IErasureStep, DatasetErasure>()
             .AddTransient<ShardErasure>()
-            .AddTransient<LabelErasure>()
-            .AddTransient<PredictionErasure>()
+            .AddTransient<IErasureStep, PredictionErasure>()
             .AddTransient<RowTracer>()
             .AddTransient<KeyMapReader>()
             .AddTransient<DatasetRows>()
             .AddTransient<ScoredRows>()
-            .AddTransient<FeatureErasure>()
-            .AddTransient<StateErasure>()
-            .AddTransient<FileSearch>()
-            .AddTransient<ResultErasure>()
-            .AddTransient<AffectedModels>()
+            .AddTransient<IErasureStep, FeatureErasure>()
+            .AddTransient<IErasureStep, StateErasure>()
+            .AddTransient<IErasureStep, FileSearch>()
+            .AddTransient<IErasureStep, ResultErasure>()
+            .AddTransient<IErasureStep, AffectedModels>()
             .AddTransient<ModelReplacement>()
             .AddTransient<StorageCleanup>()
             .AddWork<ErasureWork>(ErasureWork.Kind, options =>

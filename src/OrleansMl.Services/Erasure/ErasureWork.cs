@@ -1,14 +1,12 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Erasure.Links;
 using OrleansMl.Core.Security;
-using OrleansMl.Services.Erasure.Datasets;
 using OrleansMl.Services.Erasure.Links;
 using OrleansMl.Services.Erasure.Models;
+using OrleansMl.Services.Erasure.Steps;
 using OrleansMl.Services.Work;
-using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Erasure;
 
@@ -20,17 +18,9 @@ internal sealed class ErasureWork(
     IErasureStore store,
     IProjects projects,
     RowTracer tracer,
-    TableErasure tables,
-    PredictionErasure predictions,
-    DatasetErasure datasets,
-    FeatureErasure features,
-    StateErasure states,
-    FileSearch files,
-    ResultErasure results,
-    AffectedModels models,
+    IEnumerable<IErasureStep> steps,
     ModelReplacement replacement,
     StorageCleanup cleanup,
-    IArtifactReferences references,
     TimeProvider time
 ) : IWork<ErasureWork.Reference, ErasureWork.Reference>
 {
@@ -100,29 +90,14 @@ internal sealed class ErasureWork(
         }
     }
 
-    // Each place is erased after the places that it is computed from.
     private async Task SearchAsync(ErasureAttempt attempt, bool isReadOnly, CancellationToken stop)
     {
         attempt.BeginPass(isReadOnly);
-        var trace = await tracer.RunAsync(attempt, stop);
-        await tables.EraseEventsAsync(trace, stop);
-        await predictions.RunAsync(trace, stop);
-        await datasets.RunAsync(trace, stop);
-        await tables.EraseRecordsAsync(attempt, stop);
-        if (!isReadOnly)
-            await ShardCache.ClearAsync(references, attempt.Includes, stop);
-        if (!isReadOnly)
-            await attempt.CloseSourcesAsync(time.GetUtcNow());
+        var pass = new ErasurePass(await tracer.RunAsync(attempt, stop));
+        foreach (var step in steps.OrderBy(step => step.Phase))
+            await step.RunAsync(pass, stop);
 
-        var mentions = new Mentions();
-        await states.RunAsync(attempt, mentions, stop);
-        await files.RunAsync(attempt, mentions, stop);
-        await features.RunAsync(attempt, mentions, stop);
-        await models.FindAsync(attempt, mentions, stop);
-        await results.RunAsync(attempt, mentions, stop);
-        await tables.EraseRowsAsync(attempt, stop);
-
-        foreach (var (kind, name) in mentions.Unclaimed)
+        foreach (var (kind, name) in pass.Mentions.Unclaimed)
             attempt.Report(
                 new(
                     kind,
@@ -130,7 +105,7 @@ internal sealed class ErasureWork(
                     "its name, definition or files contain a value; delete and purge it"
                 )
             );
-        foreach (var (kind, name) in mentions.Others)
+        foreach (var (kind, name) in pass.Mentions.Others)
             attempt.ReportOtherMatch(kind, name, "a name, note or file");
     }
 

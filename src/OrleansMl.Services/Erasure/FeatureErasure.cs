@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Erasure.Steps;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Work;
 
@@ -14,17 +15,17 @@ internal sealed class FeatureErasure(
     IArtifactReferences references,
     IProjects projects,
     TimeProvider time
-)
+) : IErasureStep
 {
     private IFeatureSnapshotGrain Snapshots =>
         grains.GetGrain<IFeatureSnapshotGrain>(IFeatureSnapshotGrain.Key);
 
-    public async Task RunAsync(
-        ErasureAttempt attempt,
-        Mentions mentions,
-        CancellationToken cancellationToken
-    )
+    public ErasurePhase Phase => ErasurePhase.Features;
+
+    public async Task RunAsync(ErasurePass pass, CancellationToken cancellationToken)
     {
+        var attempt = pass.Attempt;
+        var mentions = pass.Mentions;
         foreach (
             var view in (await Snapshots.GetAsync()).Views.Where(view =>
                 view.Facts is not null && attempt.Includes(view.Name)

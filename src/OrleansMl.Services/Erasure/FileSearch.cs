@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Erasure.Steps;
 using OrleansMl.Services.Work.Shards;
 
 namespace OrleansMl.Services.Erasure;
@@ -13,19 +14,19 @@ internal sealed class FileSearch(
     ILocalArtifacts artifacts,
     IParquetCells parquet,
     ITrackedFiles tracked
-)
+) : IErasureStep
 {
     private static readonly char[] Digits = [.. "0123456789"];
 
     // Files are immutable, so later passes read only new ones.
     private readonly Dictionary<(ArtifactId, ErasedValues), bool> _searched = [];
 
-    public async Task RunAsync(
-        ErasureAttempt attempt,
-        Mentions mentions,
-        CancellationToken cancellationToken
-    )
+    public ErasurePhase Phase => ErasurePhase.Files;
+
+    public async Task RunAsync(ErasurePass pass, CancellationToken cancellationToken)
     {
+        var attempt = pass.Attempt;
+        var mentions = pass.Mentions;
         var files = (await database.ListFilesAsync(cancellationToken))
             // Every pass drops the cached results of shards, whether or not they hold a value.
             .Where(file => ResourceOf(file).Type != ShardCache.Root)

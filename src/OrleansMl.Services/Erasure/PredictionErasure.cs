@@ -3,19 +3,23 @@ using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Erasure.Links;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Erasure.Links;
+using OrleansMl.Services.Erasure.Steps;
 
 namespace OrleansMl.Services.Erasure;
 
 /// <summary>Deletes the predictions for erased rows that are stored for their outcomes.</summary>
-internal sealed class PredictionErasure(IDatabaseSearch database)
+internal sealed class PredictionErasure(IDatabaseSearch database) : IErasureStep
 {
     private const string Kind = "predictions";
     private const string Noun = "stored prediction";
 
     private readonly HashSet<string> _collecting = [];
 
-    public async Task RunAsync(RowTrace trace, CancellationToken cancellationToken)
+    public ErasurePhase Phase => ErasurePhase.Predictions;
+
+    public async Task RunAsync(ErasurePass pass, CancellationToken cancellationToken)
     {
+        var trace = pass.Trace;
         foreach (var stored in await database.ListPredictedModelsAsync(cancellationToken))
         {
             if (trace.Attempt.Includes(stored.TrimStart('~')))

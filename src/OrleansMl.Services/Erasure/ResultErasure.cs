@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Erasure.Steps;
 
 namespace OrleansMl.Services.Erasure;
 
@@ -11,14 +12,14 @@ internal sealed class ResultErasure(
     IDatabaseSearch database,
     IGrainFactory grains,
     IDeletions deletions
-)
+) : IErasureStep
 {
-    public async Task RunAsync(
-        ErasureAttempt attempt,
-        Mentions mentions,
-        CancellationToken cancellationToken
-    )
+    public ErasurePhase Phase => ErasurePhase.Results;
+
+    public async Task RunAsync(ErasurePass pass, CancellationToken cancellationToken)
     {
+        var attempt = pass.Attempt;
+        var mentions = pass.Mentions;
         foreach (var task in mentions.Tasks)
             await EraseAsync(attempt, mentions, task, cancellationToken);
 

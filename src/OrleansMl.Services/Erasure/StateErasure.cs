@@ -1,12 +1,14 @@
 using System.Text.Json.Nodes;
 using Orleans.Core.Internal;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Services.Erasure.Steps;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Erasure;
 
 /// <summary>Searches the state of every grain, and redacts the notes of resources that must outlive the erasure.</summary>
-internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grains)
+internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grains, WorkKinds kinds) : IErasureStep
 {
     // These grains reload their state after a write conflict, and do no work that a deactivation would lose.
     private static readonly string[] Redactable =
@@ -19,12 +21,12 @@ internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grain
         "batch-schedule",
     ];
 
-    public async Task RunAsync(
-        ErasureAttempt attempt,
-        Mentions mentions,
-        CancellationToken cancellationToken
-    )
+    public ErasurePhase Phase => ErasurePhase.States;
+
+    public async Task RunAsync(ErasurePass pass, CancellationToken cancellationToken)
     {
+        var attempt = pass.Attempt;
+        var mentions = pass.Mentions;
         List<(StoredState State, string Redacted)> changes = [];
         await database.ReadStatesAsync(Search, cancellationToken);
 
@@ -41,7 +43,7 @@ internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grain
                 || !attempt.Includes(state.Key)
             )
                 return;
-            if (StoredTask.Parse(state, attempt) is { } task)
+            if (StoredTask.Parse(state, attempt, kinds) is { } task)
                 mentions.Tasks.Add(task);
 
             var values = attempt.ValuesInQuotes(state.Key);

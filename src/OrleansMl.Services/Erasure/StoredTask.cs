@@ -5,14 +5,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Backtests;
-using OrleansMl.Core.Backtests;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Reports;
-using OrleansMl.Core.Screening;
-using OrleansMl.Core.Search;
-using OrleansMl.Core.Training;
-using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Labeling;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Erasure;
 
@@ -29,22 +23,10 @@ internal sealed partial record StoredTask(
     bool KeepsRows
 )
 {
-    private static readonly string[] KindsThatKeepRows =
-    [
-        ReportDocument.Kind,
-        AnalysisDocument.Kind,
-        ScreeningDocument.Kind,
-        ScreeningJob.Kind,
-        BacktestDocument.Kind,
-        ValidateWork.Kind,
-        LabelAnalysisWork.Kind,
-        TrialDocument.Kind,
-    ];
-
     public ScoringDestination? Destination { get; init; }
 
     /// <summary>Returns null for the state of any other grain.</summary>
-    public static StoredTask? Parse(StoredState state, ErasureAttempt attempt)
+    public static StoredTask? Parse(StoredState state, ErasureAttempt attempt, WorkKinds kinds)
     {
         var kind = Mentions.KindOf(state.Type);
         if (kind is not (DeletionKinds.Task or DeletionKinds.Run or DeletionKinds.Job))
@@ -55,6 +37,7 @@ internal sealed partial record StoredTask(
         if (root["spec"] is not { } spec)
             return null;
 
+        var traits = kind is DeletionKinds.Task ? kinds.TraitsOf((string?)spec["kind"] ?? "") : null;
         var stateMachine = root["course"] ?? root;
         var submittedAt = (DateTimeOffset)stateMachine["submittedAt"]!;
         var inputs =
@@ -71,9 +54,9 @@ internal sealed partial record StoredTask(
         // Later uploads have skipped the rows.
         if (
             hasEnded
-            && (string?)spec["kind"] == BacktestDocument.Kind
+            && traits?.ReadUploadedColumns is { } readColumns
             && submittedAt <= attempt.FirstRequestedAt
-            && MayHaveUploadedValues(root, state.Key, attempt)
+            && MayHaveUploadedValues(root, state.Key, attempt, readColumns)
         )
             source ??= datasets.Find(input => BacktestUploads.IsUpload(input.Split('@')[0]));
 
@@ -82,7 +65,7 @@ internal sealed partial record StoredTask(
             submittedAt,
             hasEnded,
             source,
-            kind is not DeletionKinds.Task || KindsThatKeepRows.Contains((string?)spec["kind"])
+            traits is null or { KeepsRows: true }
         )
         {
             Destination = spec["writeTo"].Deserialize<ScoringDestination>(ContractsJson.Options),
@@ -90,16 +73,15 @@ internal sealed partial record StoredTask(
     }
 
     /// <summary>
-    /// A backtest's uploads are purged when it ends, but its files keep the time and label of each row. So it is deleted if the erasure
+    /// The task's uploads are purged when it ends, but its files keep the time and label of each row. So it is deleted if the erasure
     /// would have searched any of their cells.
     /// </summary>
-    private static bool MayHaveUploadedValues(JsonNode task, string id, ErasureAttempt attempt)
+    private static bool MayHaveUploadedValues(JsonNode task, string id, ErasureAttempt attempt, Func<string, IReadOnlyList<string>> readColumns)
     {
         if ((string?)task["result"] is not { } json)
             return task["files"] is JsonArray { Count: > 0 };
 
-        var result = JsonSerializer.Deserialize<BacktestResult>(json, ContractsJson.Options)!;
-        return attempt.ValuesInRows(id).MayIdentifyRowsOf(result.UploadedColumns);
+        return attempt.ValuesInRows(id).MayIdentifyRowsOf(readColumns(json));
     }
 
     [GeneratedRegex(

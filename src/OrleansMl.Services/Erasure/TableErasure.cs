@@ -1,47 +1,16 @@
-using System.Text.Json;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Operations;
-using OrleansMl.Core.Tracking.Evaluation;
-using OrleansMl.Services.Erasure.Links;
+using OrleansMl.Services.Erasure.Steps;
 
 namespace OrleansMl.Services.Erasure;
 
-/// <summary>Erases events, evaluation records and the rows of the other database tables.</summary>
-internal sealed class TableErasure(IDatabaseSearch database, IEvaluationDatasetStore evaluations)
+/// <summary>Erases the rows of the database tables that no other step searches.</summary>
+internal sealed class TableErasure(IDatabaseSearch database) : IErasureStep
 {
-    private const int RecordsPerPage = 200;
+    public ErasurePhase Phase => ErasurePhase.Tables;
 
-    public async Task EraseEventsAsync(RowTrace trace, CancellationToken cancellationToken)
+    public async Task RunAsync(ErasurePass pass, CancellationToken cancellationToken)
     {
-        var attempt = trace.Attempt;
-        foreach (
-            var topic in (await database.ListTopicsAsync(cancellationToken)).Where(attempt.Includes)
-        )
-        {
-            var filter = new TopicFilter(trace, topic);
-            var events = await database.FindEventsAsync(topic, filter, cancellationToken);
-            filter.Report();
-            if (events is null)
-                continue;
-
-            attempt.AddSource($"topic/{topic}");
-            await attempt.EraseAsync(events.Place, () => events.Erase!(cancellationToken));
-        }
-    }
-
-    public async Task EraseRecordsAsync(ErasureAttempt attempt, CancellationToken cancellationToken)
-    {
-        foreach (
-            var dataset in await evaluations.ListAsync(
-                attempt.Record.Project is { } project ? [project] : null,
-                cancellationToken
-            )
-        )
-            await EraseRecordsAsync(attempt, dataset, cancellationToken);
-    }
-
-    public async Task EraseRowsAsync(ErasureAttempt attempt, CancellationToken cancellationToken)
-    {
+        var attempt = pass.Attempt;
         foreach (
             var finding in await database.FindRowsAsync(
                 name => attempt.Includes(name) ? attempt.ValuesInQuotes(name) : null,
@@ -62,44 +31,5 @@ internal sealed class TableErasure(IDatabaseSearch database, IEvaluationDatasetS
             else
                 await attempt.EraseAsync(place, () => erase(cancellationToken));
         }
-    }
-
-    private async Task EraseRecordsAsync(
-        ErasureAttempt attempt,
-        EvaluationDataset dataset,
-        CancellationToken cancellationToken
-    )
-    {
-        var values = attempt.ValuesInRows(dataset.Name);
-        List<string> ids = [];
-        var others = 0;
-        for (int? next = 0; next is { } offset; )
-        {
-            (var records, next) = await evaluations.ReadRecordsAsync(
-                dataset.Id,
-                offset,
-                RecordsPerPage,
-                cancellationToken
-            );
-            foreach (var record in records.Select(json => JsonElement.Parse(json)))
-            {
-                if (JsonEraser.Concerns(values, record))
-                    ids.Add(record.GetProperty("dataset_record_id").GetString()!);
-                else if (JsonEraser.Concerns(values.Everywhere, record))
-                    others++;
-            }
-        }
-
-        if (others > 0)
-            attempt.ReportOtherRows(
-                "evaluation-dataset",
-                dataset.Name,
-                Plurals.Count(others, "record")
-            );
-        if (ids.Count > 0)
-            await attempt.EraseAsync(
-                new("evaluation-dataset", dataset.Name, Plurals.Count(ids.Count, "record")),
-                () => evaluations.DeleteRecordsAsync(dataset.Id, ids, cancellationToken)
-            );
     }
 }

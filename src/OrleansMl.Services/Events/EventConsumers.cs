@@ -7,7 +7,6 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Events;
 
@@ -21,7 +20,7 @@ internal sealed partial class EventConsumers : BackgroundService, IDatabaseCache
 
     private readonly ConcurrentDictionary<PartitionLease, Running> _running = new();
     private readonly IEventHandler[] _handlers;
-    private readonly IPartitionConsumers? _stateful;
+    private readonly IPartitionConsumers[] _stateful;
     private readonly EventConsumerServices _services;
     private readonly GroupLeases _leases;
     private readonly SemaphoreSlim _gate;
@@ -37,10 +36,10 @@ internal sealed partial class EventConsumers : BackgroundService, IDatabaseCache
         IOptions<EventConsumerOptions> options,
         TimeProvider time,
         ILogger<EventConsumers> logger,
-        IPartitionConsumers? stateful = null
+        IEnumerable<IPartitionConsumers> stateful
     )
     {
-        _stateful = stateful;
+        _stateful = [.. stateful];
         _handlers = [.. handlers];
         _gate = new SemaphoreSlim(options.Value.MaxConcurrentBatches);
         _services = new EventConsumerServices(groups, signals, _gate, options.Value, time, logger);
@@ -107,7 +106,7 @@ internal sealed partial class EventConsumers : BackgroundService, IDatabaseCache
             foreach (var group in await _services.Groups.ListAsync(null, cancellationToken))
             {
                 var handler = Array.Find(_handlers, candidate => candidate.Handles(group));
-                if (handler is not null || _stateful?.Handles(group) is true)
+                if (handler is not null || _stateful.Any(each => each.Handles(group)))
                     handled.Add(GroupLeases.IdOf(group), (group, handler));
             }
 
@@ -172,7 +171,7 @@ internal sealed partial class EventConsumers : BackgroundService, IDatabaseCache
                 continue;
             var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             var consumer = handler is null
-                ? _stateful!.Create(lease, group)
+                ? _stateful.First(each => each.Handles(group)).Create(lease, group)
                 : new PartitionConsumer(lease, group, handler, _services);
             var work = Task.Run(() => consumer.RunAsync(stop.Token), CancellationToken.None);
             _running[lease] = new Running((group.CreatedAt, group.Revision), consumer, stop, work);

@@ -7,7 +7,6 @@ using Orleans.Runtime.MembershipService.SiloMetadata;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Extensibility;
 using OrleansMl.Core.Documents;
-using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 using OrleansMl.Services.Work.Custom;

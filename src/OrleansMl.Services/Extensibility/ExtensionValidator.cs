@@ -1,5 +1,4 @@
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Work;
 using OrleansMl.Services.Work.Custom;

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Services.Deletion.Planning;
+using OrleansMl.Services.Features.Deletion;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Features.Joins;
 using OrleansMl.Services.Features.Segments;
@@ -19,7 +21,7 @@ public static class FeatureServiceCollectionExtensions
         IReadOnlyList<string> roles
     ) =>
         services
-            .AddSingleton<FeatureViews>()
+            .AddSingleton<FeatureViews>().AddSingleton<DeletionRule, FeatureViewRule>().AddSingleton<UsageSource, FeatureViewUsages>()
             .AddSingleton<ViewFiles>()
             .AddSingleton<ViewBuilder>()
             .AddShardWork<DigestWork>(DigestWork.Name)

@@ -6,9 +6,7 @@ using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
-using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
-using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;
@@ -121,6 +119,14 @@ public sealed class FlowSteps(
 
     /// <summary>Returns whether a step may reuse an earlier result. Code can read data that its document does not name.</summary>
     internal bool MayReuse(StepDocument step) => step.Cache ?? !RunsCode(step.Do);
+
+    internal StepData DataOf(string kind)
+    {
+        if (_steps.TryGetValue(kind, out var step))
+            return step.Data;
+
+        return kinds.TraitsOf(kind).DerivesDataset ? StepData.Derived : StepData.None;
+    }
 
     internal bool RunsCode(string kind) => kinds.Find(kind) is { Options.RunsCode: true };
 

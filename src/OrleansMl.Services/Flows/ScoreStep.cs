@@ -23,6 +23,8 @@ public sealed class ScoreStep(
     /// <inheritdoc/>
     public override string Name => "score";
 
+    public override StepData Data => StepData.Derived;
+
     /// <inheritdoc/>
     public override IReadOnlyList<string> ResultFields => ["job", "model", "dataset", "rows"];
 

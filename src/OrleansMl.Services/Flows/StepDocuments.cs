@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Flows;
-using OrleansMl.Core.Retraining;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Work;
 using static System.FormattableString;
@@ -15,12 +14,6 @@ namespace OrleansMl.Services.Flows;
 /// <summary>Writes the document of a step that is due. In a backfill, it names the dataset versions that the run would have read at its time.</summary>
 public sealed class StepDocuments(IGrainFactory grains, FlowSteps steps, TimeProvider time)
 {
-    /// <summary>The steps that fetch whatever their source holds today.</summary>
-    private static readonly string[] Fetching = ["import", "sync", RetrainingFlow.Collect];
-
-    /// <summary>The steps whose result <c>dataset</c> is computed from their inputs.</summary>
-    private static readonly string[] Deriving = ["label", "score", "training-set"];
-
     /// <exception cref="InvalidInputException">A value is missing, or the data of a backfill's time does not exist.</exception>
     internal async Task<string> WriteAsync(
         FlowRunDocument run,
@@ -33,7 +26,7 @@ public sealed class StepDocuments(IGrainFactory grains, FlowSteps steps, TimePro
         if (run.AsOf is null)
             return document;
 
-        if (due.Step.Document.Do is RetrainingFlow.Update or RetrainingFlow.LearnEvents)
+        if (steps.DataOf(due.Step.Document.Do) is StepData.Learned)
             throw new InvalidInputException(
                 $"The step type '{due.Step.Document.Do}' learns today's data, so it cannot be backfilled. To replay continuous training, use a backtest."
             );
@@ -139,7 +132,7 @@ public sealed class StepDocuments(IGrainFactory grains, FlowSteps steps, TimePro
     }
 
     /// <summary>Lists the versions of a dataset that the run's finished steps wrote.</summary>
-    private static IEnumerable<(DatasetVersionId Id, bool IsOfToday)> ListWritten(
+    private IEnumerable<(DatasetVersionId Id, bool IsOfToday)> ListWritten(
         FlowPlan plan,
         StepValues values,
         string name
@@ -147,16 +140,16 @@ public sealed class StepDocuments(IGrainFactory grains, FlowSteps steps, TimePro
     {
         foreach (var step in plan.Steps)
         {
-            var fetches = Fetching.Contains(step.Document.Do);
+            var data = steps.DataOf(step.Document.Do);
             if (
-                (fetches || Deriving.Contains(step.Document.Do))
+                data is StepData.Fetched or StepData.Derived
                 && values.Has(step.Name)
                 && values.Find(step.Name) is { ValueKind: JsonValueKind.Object } result
                 && result.TryGetProperty("dataset", out var dataset)
                 && DatasetVersionId.TryParse($"{dataset}", CultureInfo.InvariantCulture, out var id)
                 && id.Name == name
             )
-                yield return (id, fetches && !UsesDate(step));
+                yield return (id, data is StepData.Fetched && !UsesDate(step));
         }
     }
 

@@ -11,6 +11,8 @@ public abstract class StepKind
     /// <summary>The top-level fields of its result; empty if they are not known before a run.</summary>
     public virtual IReadOnlyList<string> ResultFields => [];
 
+    public virtual StepData Data => StepData.None;
+
     /// <summary>Validates a document before the run.</summary>
     /// <exception cref="Contracts.InvalidInputException">The document is invalid.</exception>
     public abstract void Check(string document);

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Orleans.Concurrency;
-using OrleansMl.Core.Operations;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Membership;
 
@@ -8,13 +8,12 @@ namespace OrleansMl.Services.Membership;
 /// Lets a grain run only while its silo is certain to be a member, after dead silos have been fenced, and if it is no duplicate. An
 /// activation that was replaced without knowing it would otherwise respond from outdated state, for example to acknowledge a repeated command.
 /// </summary>
-/// <param name="grains">The assembly of the grains to guard. An application's own grains are not affected.</param>
 internal sealed class MembershipGate(
     Lazy<LinkMonitor> monitor,
     Lazy<DeadSiloFencing> fencing,
     Lazy<DuplicateActivations> duplicates,
     OwnActivations activations,
-    System.Reflection.Assembly grains
+    OwnAssemblies own
 ) : IIncomingGrainCallFilter
 {
     private const string TimerInterface = "Orleans.Runtime.IGrainTimerInvoker";
@@ -63,7 +62,7 @@ internal sealed class MembershipGate(
         && _isGuarded.GetOrAdd(
             grain.GetType(),
             static (type, ours) =>
-                type.Assembly == ours && !type.IsDefined(typeof(StatelessWorkerAttribute), false),
-            grains
+                ours.Contains(type) && !type.IsDefined(typeof(StatelessWorkerAttribute), false),
+            own
         );
 }

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 
 namespace OrleansMl.Services.Monitoring;
 

@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Retraining.Changes;
+using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Outcomes.Changes;
 using OrleansMl.Core.Serving.Routing;
 
 namespace OrleansMl.Services.Monitoring;

@@ -1,10 +1,11 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Retraining.Changes;
+using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Outcomes.Changes;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Residency;
 using OrleansMl.Services.Serving.Routing;
@@ -18,7 +19,7 @@ namespace OrleansMl.Services.Monitoring;
 internal sealed class OutcomeRows(
     IQualityStore store,
     PredictionLog predictions,
-    CycleTriggers cycles,
+    IEnumerable<IOutcomeObserver> observers,
     Lazy<PeerReports> peers,
     TimeProvider time,
     IOutcomeRowStore? rows = null,
@@ -158,7 +159,11 @@ internal sealed class OutcomeRows(
         }
 
         if (policy is not null)
-            cycles.Note(context.Model, policy);
+        {
+            foreach (var observer in observers)
+                observer.Note(context.Model, policy);
+        }
+
         return statuses;
     }
 

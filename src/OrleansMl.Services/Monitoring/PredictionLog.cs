@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks;
@@ -34,7 +34,7 @@ internal sealed partial class PredictionLog(
     TimeProvider time,
     ILogger<PredictionLog> logger,
     ServedInputs inputs,
-    CycleTriggers cycles,
+    IEnumerable<IOutcomeObserver> observers,
     IOutcomeRowStore? outcomeRows = null
 ) : IDisposable
 {
@@ -155,7 +155,7 @@ internal sealed partial class PredictionLog(
             time.RepeatAsync(options.Value.PredictionPeriod, FlushAsync, stoppingToken),
             time.RepeatAsync(
                 options.Value.PredictionPeriod,
-                token => Task.WhenAll(_retention.CleanUpAsync(token), cycles.NotifyAsync(token)),
+                token => Task.WhenAll([_retention.CleanUpAsync(token), .. observers.Select(observer => observer.NotifyAsync(token))]),
                 stoppingToken
             ),
             time.RepeatAsync(WarningPeriod, losses.LogAsync, stoppingToken),
@@ -397,8 +397,11 @@ internal sealed partial class PredictionLog(
         // A retry after an unconfirmed commit skips the existing rows.
         await store.AddAsync(model, policy.WindowSeconds, rows, cancellationToken);
         _retention.Count(model, newest, rows.Count);
-        if (QualityPolicies.RetrainingOf(newest) is { } retraining)
-            cycles.NotePredictions(model, retraining, rows[^1].Version, rows.Count);
+        if (QualityPolicies.RetrainingOf(newest) is not { } retraining)
+            return;
+
+        foreach (var observer in observers)
+            observer.NotePredictions(model, retraining, rows[^1].Version, rows.Count);
     }
 
     [LoggerMessage(

@@ -2,8 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Retraining.Explanations;
+using OrleansMl.Core.Outcomes;
 
 namespace OrleansMl.Services.Monitoring;
 

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining.Changes;
+using OrleansMl.Core.Outcomes.Changes;
 using OrleansMl.Core.Serving.Traffic;
 using static System.FormattableString;
 

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;

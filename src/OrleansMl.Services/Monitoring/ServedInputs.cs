@@ -2,7 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Traffic;

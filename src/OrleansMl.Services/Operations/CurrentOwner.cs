@@ -1,7 +1,7 @@
 namespace OrleansMl.Services.Operations;
 
 /// <summary>
-/// The <see cref="Core.Code.TaskOwner"/> of the current request or attempt, as JSON. It travels with grain calls, so the children of a
+/// The <see cref="Core.Security.Tasks.TaskOwner"/> of the current request or attempt, as JSON. It travels with grain calls, so the children of a
 /// flow or search inherit it. Every entrance overwrites it: HTTP requests, clients' grain calls, attempts and flow triggers.
 /// </summary>
 public static class CurrentOwner

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Security;
@@ -24,7 +23,7 @@ public sealed class ClusterKeyRotation(
 
     // A key still signs for a while after its device key is stored.
     private static readonly TimeSpan DeviceKeyLifetime = TimeSpan.FromDays(
-        DeviceTokens.MaxDays + 1
+        IClusterKeys.MaxDeviceTokenDays + 1
     );
 
     /// <summary>Reloads the keys and performs any due rotation or removal.</summary>

@@ -6,8 +6,8 @@ using Orleans.Configuration;
 using Orleans.Serialization.Invocation;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Code;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Tasks;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Monitoring;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Serving.Sequences;
 using OrleansMl.Core.Training.Tasks;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Tracking.Mirroring;
 
 namespace OrleansMl.Services.Tracking;
@@ -9,6 +10,7 @@ internal static class TrackingServiceCollectionExtensions
     public static void AddOrleansMlTracking(this IServiceCollection services)
     {
         services.AddSingleton<RunCopier>().AddSingleton<RunMirror>();
+        services.AddSingleton<DeletionRule, TrackedRunRule>().AddSingleton<DeletionRule, ExperimentRule>();
         services.AddHostedService(provider => provider.GetRequiredService<RunMirror>());
     }
 }

@@ -1,11 +1,11 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using OrleansMl.Code.Running;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Platform;
-using OrleansMl.Services.Code;
 using OrleansMl.Storage;
 
 namespace OrleansMl.Silo.Doctor;

@@ -1,3 +1,5 @@
+using OrleansMl.Gateway.Modules;
+using OrleansMl.Hosting;
 using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Operations;
@@ -13,7 +15,8 @@ internal static class ConfigurationSources
         /// <exception cref="ConfigurationException">The configuration is invalid; each error names its key.</exception>
         public static SiloConfiguration Load(
             SiloCommandLine line,
-            IReadOnlyDictionary<string, string?> environment
+            IReadOnlyDictionary<string, string?> environment,
+            SiloModules? modules = null
         )
         {
             var builder = new ConfigurationBuilder();
@@ -45,6 +48,7 @@ internal static class ConfigurationSources
             {
                 return SiloConfiguration.Read(
                     builder.Build(),
+                    modules ?? ProductModules.All,
                     environment.GetValueOrDefault(PodName),
                     line.ConfigFile
                 );

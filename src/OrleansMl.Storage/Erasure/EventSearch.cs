@@ -31,6 +31,7 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
 
     public async Task<DatabaseFinding?> FindAsync(
         ITopicFilter filter,
+        IEnumerable<ILearnedKeys> learned,
         CancellationToken cancellationToken
     )
     {
@@ -44,8 +45,9 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
             cancellationToken
         );
 
-        var learners = new LearnerKeySearch(database, topic);
-        var keys = (await learners.FindAsync(filter, cancellationToken)).Count;
+        var keys = 0;
+        foreach (var store in learned)
+            keys += await store.CountAsync(topic, filter, cancellationToken);
         if (found.Count + keys == 0)
             return null;
 
@@ -59,7 +61,8 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
             async token =>
             {
                 await DeleteAsync(found, token);
-                await learners.DeleteAsync(filter, token);
+                foreach (var store in learned)
+                    await store.DeleteAsync(topic, filter, token);
             }
         );
     }

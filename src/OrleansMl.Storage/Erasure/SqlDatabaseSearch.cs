@@ -13,7 +13,7 @@ using OrleansMl.Storage.Upgrades;
 namespace OrleansMl.Storage.Erasure;
 
 /// <summary>Reads grain states and artifact references directly, which also finds those that no catalog lists.</summary>
-internal sealed class SqlDatabaseSearch(Database database, EventRows events)
+internal sealed class SqlDatabaseSearch(Database database, EventRows events, IEnumerable<ILearnedKeys> learned)
     : IDatabaseSearch,
         IStoredStates
 {
@@ -159,17 +159,21 @@ internal sealed class SqlDatabaseSearch(Database database, EventRows events)
         CancellationToken cancellationToken
     ) => new EventSearch(database, events, topic).ReadAsync(read, cancellationToken);
 
-    public Task ReadLearnedKeysAsync(
+    public async Task ReadLearnedKeysAsync(
         string topic,
         Action<LearnedKey> read,
         CancellationToken cancellationToken
-    ) => new LearnerKeySearch(database, topic).ReadAsync(read, cancellationToken);
+    )
+    {
+        foreach (var store in learned)
+            await store.ReadAsync(topic, read, cancellationToken);
+    }
 
     public Task<DatabaseFinding?> FindEventsAsync(
         string topic,
         ITopicFilter filter,
         CancellationToken cancellationToken
-    ) => new EventSearch(database, events, topic).FindAsync(filter, cancellationToken);
+    ) => new EventSearch(database, events, topic).FindAsync(filter, learned, cancellationToken);
 
     public Task<IReadOnlyList<string>> ListPredictedModelsAsync(
         CancellationToken cancellationToken

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining;
-using OrleansMl.Core.Retraining.Tables;
+using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Outcomes.Tables;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Serving.Predictions;

@@ -1,4 +1,5 @@
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Outcomes.History;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Serving.Predictions;
 

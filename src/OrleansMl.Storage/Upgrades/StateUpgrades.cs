@@ -11,21 +11,15 @@ namespace OrleansMl.Storage.Upgrades;
 /// </remarks>
 internal static class StateUpgrades
 {
-    /// <summary>In the order in which they run. The states are named, because their classes are in projects that use this one.</summary>
+    /// <summary>In the order in which they run. The states are named, because their classes are in projects that use this one. A module's state has a <see cref="StateUpgradesAttribute"/> instead.</summary>
     public static IReadOnlyList<(string State, Action<JsonObject> Upgrade)> All { get; } =
     [
-        // Before any function that parses a job's definition.
-        ("FederatedJobState", DocumentStateUpgrades.OfFederatedJob),
         ("DatasetVersionState", DatasetEncodingUpgrade.Apply),
-        ("FederatedJobState", FederatedRoundUpgrade.Apply),
-        ("FederatedJobState", AmplifiedEpsilonUpgrade.Apply),
-        ("FederatedJobState", DeviceStatisticsUpgrade.Apply),
         ("ModelTrafficState", CanaryRollbackUpgrade.Apply),
         ("ModelVersionState", RejectedPromotionUpgrade.Apply),
         ("WorkPoolState", WorkPoolUpgrade.Apply),
         ("DatasetState", DocumentStateUpgrades.OfDataset),
         ("FeatureViewState", DocumentStateUpgrades.OfFeatureView),
-        ("FederatedJobState", StoppingUpgrade.Apply),
         ("FlowState", DocumentStateUpgrades.OfFlow),
         ("ModelState", DocumentStateUpgrades.OfModel),
         ("ModelVersionState", DocumentStateUpgrades.OfModelVersion),

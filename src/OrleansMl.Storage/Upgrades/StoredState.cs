@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
@@ -15,6 +16,7 @@ internal static class StoredState<T>
         .. StateUpgrades
             .All.Where(each => each.State == typeof(T).Name)
             .Select(each => each.Upgrade),
+        .. typeof(T).GetCustomAttribute<StateUpgradesAttribute>()?.Functions ?? [],
     ];
 
     // The first member, so that today's states are recognized without parsing them twice.

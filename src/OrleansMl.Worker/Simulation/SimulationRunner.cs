@@ -4,10 +4,10 @@ using OrleansMl.Client.Federated;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Datasets.Images;
-using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Core.Training.Jobs.Simulation;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Engines.Torch.Simulation;
+using OrleansMl.Federated.Core.Simulation;
 using OrleansMl.Simulation;
 using OrleansMl.Worker.Training;
 

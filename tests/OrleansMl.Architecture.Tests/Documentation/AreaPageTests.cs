@@ -13,17 +13,39 @@ public sealed class AreaPageTests
         );
 
     [Fact]
-    public void The_internals_page_names_every_grain()
+    public void The_internals_page_or_a_modules_page_names_every_grain()
     {
-        var page = Read("docs/contributing/internals.md");
         var silent = House
-            .Load("OrleansMl.Grains")
-            .GetTypes()
-            .Where(type => typeof(Grain).IsAssignableFrom(type) && !type.IsAbstract)
-            .Select(type => type.Name)
-            .Where(name => !page.Contains($"| `{name}` |", StringComparison.Ordinal));
+            .GrainProjectTypes.Where(type =>
+                typeof(Grain).IsAssignableFrom(type) && !type.IsAbstract
+            )
+            .Where(type =>
+                !Read(PageOf(type.Assembly.GetName().Name!))
+                    .Contains($"| `{type.Name}` |", StringComparison.Ordinal)
+            )
+            .Select(type => type.Name);
         Assert.Empty(silent);
     }
+
+    [Fact]
+    public void Every_module_has_tests_and_a_page_of_at_most_600_words() =>
+        Assert.All(House.Modules.Except(House.ModuleCores), module =>
+        {
+            Assert.InRange(
+                Read(PageOf(module)).Split([' ', '\n']).Count(word => word.Any(char.IsLetter)),
+                100,
+                600
+            );
+            Assert.Contains(
+                "<Project",
+                Read($"tests/Modules/{module}.Tests/{module}.Tests.csproj")
+            );
+        });
+
+    private static string PageOf(string project) =>
+        House.Modules.Contains(project)
+            ? $"src/Modules/{project}/README.md"
+            : "docs/contributing/internals.md";
 
     private static string Read(string path) =>
         File.ReadAllText(Path.Combine(SourceTree.Root, path));

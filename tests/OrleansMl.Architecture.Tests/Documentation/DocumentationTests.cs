@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using OrleansMl.Cli;
+using OrleansMl.Hosting;
 using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
@@ -15,7 +16,7 @@ public sealed partial class DocumentationTests
     private static readonly IReadOnlyList<string> Keys =
     [
         .. ConfigurationSections
-            .Held.Concat(ConfigurationSections.Others)
+            .Held.Concat(new ConfigurationSections(ProductModules.All).Others)
             .SelectMany(section => OptionsPage.Keys(section.Section, section.Create()))
             .Select(key => key.Path),
     ];

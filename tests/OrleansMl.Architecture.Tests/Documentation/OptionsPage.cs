@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
-using OrleansMl.Core.Operations;
+using OrleansMl.Hosting;
 using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
@@ -40,7 +40,7 @@ internal static partial class OptionsPage
     {
         var page = new StringBuilder(Head);
         foreach (
-            var (section, create) in ConfigurationSections.Held.Concat(ConfigurationSections.Others)
+            var (section, create) in ConfigurationSections.Held.Concat(new ConfigurationSections(ProductModules.All).Others)
         )
         {
             var options = create();

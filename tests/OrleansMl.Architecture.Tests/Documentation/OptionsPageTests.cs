@@ -9,6 +9,7 @@ using OrleansMl.Grains.Models;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Training;
 using OrleansMl.Grains.Work;
+using OrleansMl.Hosting;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Services.Serving;
 using OrleansMl.Silo;
@@ -31,10 +32,11 @@ public sealed class OptionsPageTests
         "OrleansMl.Core",
         "OrleansMl.Services",
         "OrleansMl.Bridges",
+        .. House.Modules,
     ];
 
     private static IEnumerable<(string Section, Func<object> Create)> Sections =>
-        ConfigurationSections.Held.Concat(ConfigurationSections.Others);
+        ConfigurationSections.Held.Concat(new ConfigurationSections(ProductModules.All).Others);
 
     [Fact]
     public void The_options_page_matches_the_code() =>

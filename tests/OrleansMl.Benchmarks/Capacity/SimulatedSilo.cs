@@ -3,11 +3,11 @@ using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Federated;
 using OrleansMl.Core.History;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Work;
+using OrleansMl.Federated.Core;
 using OrleansMl.Services.History;
 using OrleansMl.Services.Security;
 

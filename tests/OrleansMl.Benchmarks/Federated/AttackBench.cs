@@ -1,6 +1,7 @@
-using OrleansMl.Core.Federated.Rounds;
-using OrleansMl.Core.Federated.Rounds.Robust;
-using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Core.Averaging;
+using OrleansMl.Federated.Core.Rounds;
+using OrleansMl.Federated.Core.Rounds.Robust;
+using OrleansMl.Federated.Core.Simulation;
 
 namespace OrleansMl.Benchmarks.Federated;
 

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Benchmarks.Operations;
+using OrleansMl.Federated.Stores;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
 
@@ -26,7 +27,7 @@ internal sealed class BenchDatabase : IAsyncDisposable
         options.Artifacts.Path = Path.Combine(folder, "artifacts");
         Services = new ServiceCollection()
             .AddLogging()
-            .AddOrleansMlStorage(options)
+            .AddOrleansMlStorage(options).AddFederatedStores()
             .BuildServiceProvider();
         // A silo has a SQLite database of its own by default.
         SiloArguments =

@@ -3,15 +3,16 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Benchmarks.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Graphs.Running;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Devices;
 using OrleansMl.Engines.Onnx;
-using OrleansMl.Engines.Torch.Packaging;
+using OrleansMl.Federated.Core.Packaging;
 using OrleansMl.Updates.Safetensors;
+using OrleansMl.Worker.Packaging;
 
 namespace OrleansMl.Benchmarks.Federated;
 

@@ -3,12 +3,12 @@ using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Benchmarks.Reports;
 using OrleansMl.Contracts.Artifacts;
-using OrleansMl.Core.Federated;
-using OrleansMl.Core.Federated.Rounds;
-using OrleansMl.Core.Federated.Selection;
+using OrleansMl.Core.Averaging;
 using OrleansMl.Core.Security;
-using OrleansMl.Services.Federated.Selection;
-using OrleansMl.Services.Federated.Submission;
+using OrleansMl.Federated.Core;
+using OrleansMl.Federated.Core.Selection;
+using OrleansMl.Federated.Selection;
+using OrleansMl.Federated.Submission;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Updates.Numbers;
 

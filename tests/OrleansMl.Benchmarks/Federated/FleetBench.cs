@@ -2,8 +2,8 @@ using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Benchmarks.Reports;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated;
-using OrleansMl.Grains.Tests.Federated.Fleets;
+using OrleansMl.Federated.Core;
+using OrleansMl.Federated.Tests.Fleets;
 
 namespace OrleansMl.Benchmarks.Federated;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Federated.Core.Rounds;
 
 namespace OrleansMl.Benchmarks.Federated;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Rounds.Robust;
-using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Federated.Core.Rounds.Robust;
+using OrleansMl.Federated.Core.Simulation;
 
 namespace OrleansMl.Benchmarks.Federated;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Averaging;
+using OrleansMl.Federated.Core.Rounds;
 
 namespace OrleansMl.Benchmarks.Federated;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Benchmarks.Training;
 using OrleansMl.Client.Federated.Training;
-using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Federated.Core.Simulation;
 
 namespace OrleansMl.Benchmarks.Federated;
 

@@ -1,8 +1,7 @@
 using System.Globalization;
-using OrleansMl.Core.Federated.Rounds;
-using OrleansMl.Core.Federated.Rounds.FixedPoint;
-using OrleansMl.Core.Federated.Rounds.Strategies;
-using OrleansMl.Services.Federated.Aggregation;
+using OrleansMl.Core.Averaging;
+using OrleansMl.Federated.Aggregation;
+using OrleansMl.Federated.Core.Rounds.FixedPoint;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Benchmarks.Federated;

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Federated.Core.Rounds.Robust;
 
 namespace OrleansMl.Benchmarks.Federated;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Benchmarks.Training;
-using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Federated.Core.Packaging;
 
 namespace OrleansMl.Benchmarks.Federated;
 

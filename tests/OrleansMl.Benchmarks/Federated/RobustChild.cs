@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Rounds;
-using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Federated.Core.Rounds;
+using OrleansMl.Federated.Core.Rounds.Robust;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Benchmarks.Federated;

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Labeling.Models;
+using OrleansMl.Labeling.Models;
 
 namespace OrleansMl.Benchmarks.Labels;
 

@@ -2,8 +2,9 @@ using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Benchmarks.Training;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Labeling.Active;
+using OrleansMl.Core.Search.Probes;
 using OrleansMl.Data;
+using OrleansMl.Labeling.Active;
 
 namespace OrleansMl.Benchmarks.Labels;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using OrleansMl.Core.Labeling.Models;
+using OrleansMl.Labeling.Models;
 
 namespace OrleansMl.Benchmarks.Labels;
 

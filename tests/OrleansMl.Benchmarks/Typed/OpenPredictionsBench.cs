@@ -1,5 +1,5 @@
 using OrleansMl.Benchmarks.Federated;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Benchmarks.Typed;

@@ -1,11 +1,10 @@
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Federated.Training;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Rounds;
-using OrleansMl.Core.Federated.Rounds.Clusters;
-using OrleansMl.Core.Federated.Rounds.FixedPoint;
-using OrleansMl.Core.Federated.Rounds.Strategies;
-using OrleansMl.Services.Federated.Aggregation;
+using OrleansMl.Core.Averaging;
+using OrleansMl.Federated.Aggregation;
+using OrleansMl.Federated.Core.Rounds;
+using OrleansMl.Federated.Core.Rounds.Clusters;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
 

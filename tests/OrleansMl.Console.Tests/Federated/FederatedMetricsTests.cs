@@ -2,7 +2,6 @@ using System.Net.Http.Headers;
 using System.Text.RegularExpressions;
 using OrleansMl.Console.Tests.Operations;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Grains.Federated.Jobs;
 
 namespace OrleansMl.Console.Tests.Federated;
 

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Console.Tests.Operations;
 using OrleansMl.Console.Tests.Sweep;
-using OrleansMl.Services.Labeling;
+using OrleansMl.Labeling.Documents;
+using OrleansMl.Labeling.Votes;
 using static Microsoft.Playwright.Assertions;
 
 namespace OrleansMl.Console.Tests.Labeling;

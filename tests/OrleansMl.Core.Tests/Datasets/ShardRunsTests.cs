@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets.Shards;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Tests.Training.Architectures;
-using OrleansMl.Services.Retraining;
+using OrleansMl.Services.Datasets;
 
 namespace OrleansMl.Core.Tests.Datasets;
 

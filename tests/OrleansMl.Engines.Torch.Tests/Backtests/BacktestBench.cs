@@ -1,13 +1,13 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Backtests;
-using OrleansMl.Core.Backtests;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
-using OrleansMl.Engines.Torch.Jobs;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
+using OrleansMl.Retraining.Core.Backtests;
+using OrleansMl.Worker.Backtests;
 
 namespace OrleansMl.Engines.Torch.Tests.Backtests;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Backtests;
-using OrleansMl.Core.Backtests;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Retraining.Core.Backtests;
 using static OrleansMl.Engines.Torch.Tests.Backtests.BacktestBench;
 
 namespace OrleansMl.Engines.Torch.Tests.Backtests;

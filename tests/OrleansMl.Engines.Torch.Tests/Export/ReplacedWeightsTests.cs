@@ -1,7 +1,6 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Export;
-using OrleansMl.Services.Federated;
-using OrleansMl.Services.Federated.Submission;
+using OrleansMl.Federated.Submission;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Tests.Export;

@@ -1,11 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Graphs.Gradients;
-using OrleansMl.Engines.Torch.Packaging;
+using OrleansMl.Core.Graphs.Running;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.FineTuning;
 using OrleansMl.Engines.Torch.Tests.Training;
+using OrleansMl.Worker.Packaging;
 using static OrleansMl.Engines.Torch.Tests.Packaging.TestPackage;
 
 namespace OrleansMl.Engines.Torch.Tests.Packaging;

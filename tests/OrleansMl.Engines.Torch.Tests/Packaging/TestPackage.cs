@@ -6,17 +6,18 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Graphs.Running;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Export;
-using OrleansMl.Engines.Torch.Packaging;
 using OrleansMl.Engines.Torch.Tests.Training;
-using OrleansMl.Services.Federated.Packaging;
+using OrleansMl.Federated.Core.Packaging;
+using OrleansMl.Federated.Packaging;
 using OrleansMl.Updates.Safetensors;
+using OrleansMl.Worker.Packaging;
 
 namespace OrleansMl.Engines.Torch.Tests.Packaging;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Engines.Torch.Packaging;
 using OrleansMl.Engines.Torch.Tests.FineTuning;
 using OrleansMl.Engines.Torch.Tests.Packaging;
 using OrleansMl.Engines.Torch.Tests.Training;
+using OrleansMl.Worker.Packaging;
 using static OrleansMl.Engines.Torch.Tests.Packaging.TestPackage;
 
 namespace OrleansMl.Engines.Torch.Tests.Simulation;

@@ -1,10 +1,10 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Training.Jobs;
-using OrleansMl.Engines.Torch.Packaging;
 using OrleansMl.Engines.Torch.Simulation;
 using OrleansMl.Engines.Torch.Tests.Acceleration;
 using OrleansMl.Engines.Torch.Tests.Packaging;
+using OrleansMl.Worker.Packaging;
 
 namespace OrleansMl.Engines.Torch.Tests.Simulation;
 

@@ -7,11 +7,11 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Operations;
-using OrleansMl.Core.Federated;
-using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Federated.Core;
+using OrleansMl.Federated.Core.Devices;
+using OrleansMl.Federated.Selection;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Tests.Operations;
-using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 

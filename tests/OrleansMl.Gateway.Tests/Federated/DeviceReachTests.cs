@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Federated.Core.Devices;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Tests.Operations;
 

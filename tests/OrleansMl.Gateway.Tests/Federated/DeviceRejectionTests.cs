@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated;
 using OrleansMl.Gateway.Tests.Operations;
 
 namespace OrleansMl.Gateway.Tests.Federated;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated;
+using OrleansMl.Federated.Core;
 using OrleansMl.Gateway.Tests.Operations;
 
 namespace OrleansMl.Gateway.Tests.Federated;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated;
-using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Federated.Core;
+using OrleansMl.Federated.Core.Devices;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using OrleansMl.Core.Federated;
+using OrleansMl.Federated.Core;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 

@@ -1,13 +1,14 @@
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Orleans.TestingHost;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Work;
 using OrleansMl.Gateway.Tests.Security;
 using OrleansMl.Gateway.Tests.Work;
+using OrleansMl.Mlflow;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
@@ -55,6 +56,10 @@ public sealed class GatewayCluster : IAsyncLifetime
             (_, silo) =>
             {
                 silo.Services.StartLight();
+                // The modules bring the real grains, whose places the fakes take.
+                silo.Services.PostConfigure<GrainTypeOptions>(types =>
+                    types.Classes.RemoveWhere(type => type.Assembly != typeof(GatewayCluster).Assembly && type.Namespace!.StartsWith("OrleansMl.", StringComparison.Ordinal))
+                );
                 silo.Services.AddSingleton(World);
                 silo.Services.AddSingleton(Keys);
                 silo.Services.AddSingleton<IProjects>(ProjectTable.Empty);
@@ -100,10 +105,9 @@ public sealed class GatewayCluster : IAsyncLifetime
         var options = new StorageOptions();
         options.Database.ConnectionString = $"Data Source={Path.Combine(_folder, "oml.db")}";
         options.Artifacts.Path = Path.Combine(_folder, "artifacts");
-        Storage = new ServiceCollection()
-            .AddLogging()
-            .AddOrleansMlStorage(options)
-            .BuildServiceProvider();
+        var stores = new ServiceCollection().AddLogging().AddOrleansMlStorage(options);
+        MlflowModule.AddStores(stores);
+        Storage = stores.BuildServiceProvider();
         await Storage
             .GetRequiredService<IDatabaseMigrator>()
             .MigrateAsync(TestContext.Current.CancellationToken);

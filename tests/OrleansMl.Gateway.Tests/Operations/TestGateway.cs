@@ -11,17 +11,16 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Runtime;
 using Orleans.Runtime.MembershipService.SiloMetadata;
+using OrleansMl.Code;
+using OrleansMl.Code.Running;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Federated;
-using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.History;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Registry;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
@@ -31,10 +30,19 @@ using OrleansMl.Core.Serving.Statistics;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Evaluation;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Work;
+using OrleansMl.Federated;
+using OrleansMl.Federated.Core;
+using OrleansMl.Federated.Core.Devices;
+using OrleansMl.Federated.Routes;
+using OrleansMl.Federated.Tests.Stores;
+using OrleansMl.Gateway.Modules;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Tests.Federated;
-using OrleansMl.Gateway.Tests.Security;
+using OrleansMl.Labeling;
+using OrleansMl.Learners;
+using OrleansMl.Mlflow;
+using OrleansMl.Mlflow.Stores;
+using OrleansMl.Retraining;
 using OrleansMl.Services;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Operations;
@@ -44,7 +52,6 @@ using OrleansMl.Services.Work;
 using OrleansMl.Sockets;
 using OrleansMl.TestSupport.Artifacts;
 using OrleansMl.TestSupport.Datasets;
-using OrleansMl.TestSupport.Federated;
 using OrleansMl.TestSupport.Operations;
 using OrleansMl.TestSupport.Security;
 using OrleansMl.TestSupport.Training;
@@ -54,6 +61,9 @@ namespace OrleansMl.Gateway.Tests.Operations;
 /// <summary>The gateway on Kestrel at a loopback port, over the shared cluster and ports of its own.</summary>
 public sealed class TestGateway : IAsyncDisposable
 {
+    // Only their routes are used. Their grains and stores are fakes.
+    private static readonly SiloModules Modules = SiloModules.Kernel.AddMlflow().AddLabeling().AddLearners().AddRetraining(_ => { }).AddCode(_ => { }).AddFederation(_ => { });
+
     private readonly WebApplication _app;
     private readonly string _spool;
     private readonly SpareGateways? _spare;
@@ -125,7 +135,10 @@ public sealed class TestGateway : IAsyncDisposable
             options.MinFreeBytes = 0;
             configure?.Invoke(options);
         });
-        services.AddGatewayHttp();
+        services.AddGatewayHttp(Modules);
+        FederatedEndpoints.Add(services);
+        MlflowModule.AddNames(services);
+        services.AddSingleton<TaskLogs>();
         if (secure is not null)
             services.Configure(secure);
         if (limit is not null)
@@ -191,7 +204,7 @@ public sealed class TestGateway : IAsyncDisposable
         adjust?.Invoke(services);
         var app = builder.Build();
         cluster.Keys.Join(app.Services.GetRequiredService<KeyRing>());
-        app.MapOrleansMlGateway();
+        app.MapOrleansMlGateway(Modules);
         await app.StartAsync(TestContext.Current.CancellationToken);
         return new TestGateway(app, spool, asItComes ? cluster.Spare : null);
     }

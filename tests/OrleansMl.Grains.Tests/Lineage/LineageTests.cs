@@ -6,7 +6,6 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Tests.Datasets;
-using OrleansMl.Grains.Tests.Federated;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Lineage;

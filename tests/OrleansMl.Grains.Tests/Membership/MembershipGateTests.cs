@@ -1,6 +1,7 @@
 using Orleans.TestingHost;
 using OrleansMl.Contracts;
 using OrleansMl.Services.Membership;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Tests.Membership;
 
@@ -16,7 +17,7 @@ public sealed class MembershipGateTests
             new(() => throw new UnavailableException("The silo is cut off.")),
             new(() => throw new UnavailableException("The silo is cut off.")),
             new OwnActivations(new()),
-            typeof(TickingGrain).Assembly
+            new OwnAssemblies([new(typeof(TickingGrain).Assembly)])
         );
         var builder = new InProcessTestClusterBuilder(1);
         builder.ConfigureSilo((_, silo) => silo.AddIncomingGrainCallFilter(gate));

@@ -12,7 +12,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Federated;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -20,7 +19,6 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Work;
-using OrleansMl.Grains.Scoring;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Grains.Tests.Training;
 using OrleansMl.Services.Operations;
@@ -28,7 +26,6 @@ using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.TestSupport.Artifacts;
 using OrleansMl.TestSupport.Datasets;
-using OrleansMl.TestSupport.Federated;
 using OrleansMl.TestSupport.Operations;
 using OrleansMl.TestSupport.Security;
 using OrleansMl.TestSupport.Serving;
@@ -37,7 +34,7 @@ using OrleansMl.TestSupport.Training;
 namespace OrleansMl.Grains.Tests.Operations;
 
 /// <summary>An in-process cluster with one fake clock for grains, shared in-memory ports, and faults by plan.</summary>
-internal sealed class GrainCluster : IAsyncDisposable
+internal sealed partial class GrainCluster : IAsyncDisposable
 {
     private readonly InProcessTestCluster _cluster;
     private readonly Dictionary<string, FakeSupervisor> _supervisors = [];
@@ -104,8 +101,7 @@ internal sealed class GrainCluster : IAsyncDisposable
                 silo.Services.AddSingleton<IFeedbackStore>(Feedback);
                 silo.Services.AddSingleton<IQualityStore>(Quality);
                 silo.Services.AddSingleton<IAuditLog>(Audit);
-                // Tests of federated jobs bring their own.
-                silo.Services.AddSingleton<IDeviceRegistry>(new MemoryDeviceRegistry(Faults, Time));
+                AddModule(silo.Services);
                 silo.Services.AddSingleton<ILocalArtifacts>(Engine);
                 silo.Services.AddSingleton<IInferenceEngine>(Engine);
                 silo.Services.AddSingleton<IWorkerSupervisor>(_supervisors[Name(index)]);
@@ -337,4 +333,7 @@ internal sealed class GrainCluster : IAsyncDisposable
                 or Orleans.Runtime.OrleansException
                 or EnumerationAbortedException
                 or TimeoutException;
+
+    /// <summary>The tests of a module compile this file too, and add its services.</summary>
+    partial void AddModule(IServiceCollection services);
 }

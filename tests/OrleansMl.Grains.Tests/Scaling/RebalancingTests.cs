@@ -2,8 +2,6 @@ using Orleans.Metadata;
 using Orleans.Runtime;
 using Orleans.Runtime.Placement;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Grains.Federated.Leaves;
-using OrleansMl.Grains.Operations;
 using OrleansMl.Grains.Scaling;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
@@ -46,30 +44,6 @@ public sealed class RebalancingTests
             await RunPeriodAsync(cluster, busy);
         Assert.Equal(moved, busy.Where(model => added.SiloAddress.Equals(cluster.SiloOf(model))));
         Assert.Equal(first.SiloAddress, cluster.SiloOf(idle));
-    }
-
-    [Fact]
-    public async Task Round_leaves_never_move_and_foreign_grains_keep_their_placement()
-    {
-        await using var cluster = await GrainCluster.StartAsync();
-        var silo = cluster.Inner.Silos[0];
-        var leaf = silo.Get<GrainTypeResolver>().GetGrainType(typeof(RoundLeafGrain));
-        var foreign = cluster.Grains.GetGrain<IManagementGrain>(0).GetGrainId().Type;
-        var properties = silo.Get<GrainPropertiesResolver>();
-
-        Assert.False(typeof(RoundLeafGrain).IsAssignableTo(typeof(IMovableGrain)));
-        Assert.Equal(
-            "3",
-            properties.GetGrainProperties(leaf).Properties[WellKnownGrainTypeProperties.Immovable]
-        );
-        Assert.False(
-            properties
-                .GetGrainProperties(foreign)
-                .Properties.ContainsKey(WellKnownGrainTypeProperties.Immovable)
-        );
-        Assert.IsNotType<WarmSiloPlacement>(
-            silo.Get<PlacementStrategyResolver>().GetPlacementStrategy(foreign)
-        );
     }
 
     [Theory]

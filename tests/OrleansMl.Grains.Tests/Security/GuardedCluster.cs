@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Security;
-using OrleansMl.Grains.Tests.Federated;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.TestSupport.Artifacts;
 using OrleansMl.TestSupport.Security;

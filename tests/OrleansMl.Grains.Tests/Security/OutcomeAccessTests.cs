@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Code;
 using OrleansMl.Core.Security;
+using OrleansMl.Core.Security.Tasks;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Traffic;
 

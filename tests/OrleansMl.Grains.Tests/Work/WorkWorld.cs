@@ -5,7 +5,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Work;
-using OrleansMl.Grains.Tests.Federated;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Work;
 using OrleansMl.TestSupport.Artifacts;

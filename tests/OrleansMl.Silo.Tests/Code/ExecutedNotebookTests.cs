@@ -1,4 +1,4 @@
-using OrleansMl.Services.Code.Notebooks;
+using OrleansMl.Code.Notebooks;
 
 namespace OrleansMl.Silo.Tests.Code;
 

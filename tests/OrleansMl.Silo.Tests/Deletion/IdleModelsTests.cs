@@ -4,7 +4,7 @@ using OrleansMl.Client;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Registry;
+using OrleansMl.Mlflow.Stores;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Silo.Tests.Serving;
 using OrleansMl.TestSupport.Operations;

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
-using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Operations;
-using OrleansMl.Hosting.Federated;
-using OrleansMl.TestSupport.Federated;
+using OrleansMl.Federated.Core.Devices;
+using OrleansMl.Federated.Devices;
+using OrleansMl.Federated.Tests.Stores;
 using OrleansMl.TestSupport.Operations;
 
 namespace OrleansMl.Silo.Tests.Federated;

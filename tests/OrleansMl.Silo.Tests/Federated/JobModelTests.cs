@@ -7,8 +7,8 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated;
-using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Federated.Core;
+using OrleansMl.Federated.Core.Devices;
 
 namespace OrleansMl.Silo.Tests.Federated;
 

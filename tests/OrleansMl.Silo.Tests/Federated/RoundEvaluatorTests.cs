@@ -1,5 +1,5 @@
 using OrleansMl.Core.Datasets;
-using OrleansMl.Hosting.Federated;
+using OrleansMl.Hosting.Comparisons;
 
 namespace OrleansMl.Silo.Tests.Federated;
 
@@ -18,7 +18,7 @@ public sealed class RoundEvaluatorTests
             ]
         );
 
-        var rows = OnnxRoundEvaluator.RowsToScore(batch, split: 2, inputs: 1);
+        var rows = OnnxFileEvaluator.RowsToScore(batch, split: 2, inputs: 1);
 
         Assert.Equal("0 4", string.Join(" ", rows));
     }

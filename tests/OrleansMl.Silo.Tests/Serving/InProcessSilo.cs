@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using OrleansMl.Gateway.Modules;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Silo.Operations;
 using OrleansMl.TestSupport.Operations;
@@ -49,7 +50,8 @@ internal sealed class InProcessSilo : IAsyncDisposable
         string[] settings,
         CancellationToken cancellationToken,
         IReadOnlyList<EchoModel>? models = null,
-        Action<IServiceCollection>? register = null
+        Action<IServiceCollection>? register = null,
+        SiloModules? modules = null
     )
     {
         NativeEnvironment.DisableOnnxRuntimeTelemetry();
@@ -69,7 +71,8 @@ internal sealed class InProcessSilo : IAsyncDisposable
         ];
         var configuration = SiloConfiguration.Load(
             SiloCommandLine.Parse(line),
-            new Dictionary<string, string?>()
+            new Dictionary<string, string?>(),
+            modules
         );
         var data = DataDirectory.Lock(configuration.Silo.DataDirectory);
         var endpoints = SiloEndpoints.Resolve(configuration.Silo);

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Hosting.Training;
-using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Silo.Tests.Training;
 

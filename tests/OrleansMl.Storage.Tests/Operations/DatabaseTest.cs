@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Federated;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -8,7 +7,6 @@ using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training;
 using OrleansMl.Storage.Operations;
 using OrleansMl.TestSupport.Artifacts;
-using OrleansMl.TestSupport.Federated;
 using OrleansMl.TestSupport.Operations;
 using OrleansMl.TestSupport.Security;
 using OrleansMl.TestSupport.Serving;
@@ -17,7 +15,7 @@ using OrleansMl.TestSupport.Training;
 namespace OrleansMl.Storage.Tests.Operations;
 
 /// <summary>A contract suite that runs against one database, or the fakes that others test with (no provider); each test has a fresh one.</summary>
-public abstract class DatabaseTest(DatabaseProvider? provider, PostgresServer postgres)
+public abstract partial class DatabaseTest(DatabaseProvider? provider, PostgresServer postgres)
     : IAsyncLifetime
 {
     private ServiceProvider? _fakes;
@@ -29,9 +27,12 @@ public abstract class DatabaseTest(DatabaseProvider? provider, PostgresServer po
     public virtual async ValueTask InitializeAsync()
     {
         if (provider is { } kind)
+        {
             Db = await TestDatabase.CreateAsync(kind, postgres);
-        else
-            _fakes = new ServiceCollection()
+            return;
+        }
+
+        var fakes = new ServiceCollection()
                 .AddSingleton(TimeProvider.System)
                 .AddSingleton<FaultPlan>()
                 .AddSingleton<ICatalog, MemoryCatalog>()
@@ -40,9 +41,9 @@ public abstract class DatabaseTest(DatabaseProvider? provider, PostgresServer po
                 .AddSingleton<IFeedbackStore, MemoryFeedbackStore>()
                 .AddSingleton<IQualityStore, MemoryQualityStore>()
                 .AddSingleton<IAuditLog, MemoryAuditLog>()
-                .AddSingleton<IClusterKeys, MemoryClusterKeys>()
-                .AddSingleton<IUpdateLedger, MemoryUpdateLedger>()
-                .BuildServiceProvider();
+                .AddSingleton<IClusterKeys, MemoryClusterKeys>();
+        AddModule(fakes);
+        _fakes = fakes.BuildServiceProvider();
     }
 
     public async ValueTask DisposeAsync()
@@ -54,4 +55,7 @@ public abstract class DatabaseTest(DatabaseProvider? provider, PostgresServer po
     /// <summary>The database's or the fake's implementation of a port.</summary>
     protected T Get<T>()
         where T : notnull => _fakes is null ? Db.Get<T>() : _fakes.GetRequiredService<T>();
+
+    /// <summary>The tests of a module compile this file too, and add its fakes.</summary>
+    static partial void AddModule(IServiceCollection services);
 }

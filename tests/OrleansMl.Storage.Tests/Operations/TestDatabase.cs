@@ -6,7 +6,7 @@ using OrleansMl.Storage.Operations;
 namespace OrleansMl.Storage.Tests.Operations;
 
 /// <summary>A fresh database with everything of this project wired to it.</summary>
-public sealed class TestDatabase : IAsyncDisposable
+public sealed partial class TestDatabase : IAsyncDisposable
 {
     private readonly string _folder;
     private readonly ServiceProvider _services;
@@ -62,8 +62,12 @@ public sealed class TestDatabase : IAsyncDisposable
         where T : notnull => _services.GetRequiredService<T>();
 
     /// <summary>Another process's view of the same database: its own container and connections.</summary>
-    public ServiceProvider Build() =>
-        new ServiceCollection().AddLogging().AddOrleansMlStorage(Options).BuildServiceProvider();
+    public ServiceProvider Build()
+    {
+        var services = new ServiceCollection().AddLogging().AddOrleansMlStorage(Options);
+        AddModule(services);
+        return services.BuildServiceProvider();
+    }
 
     /// <summary>Builds services whose sessions carry the tag of a silo.</summary>
     public ServiceProvider BuildSilo(int generation, TimeProvider? time = null) =>
@@ -81,6 +85,9 @@ public sealed class TestDatabase : IAsyncDisposable
         await _services.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
+
+    /// <summary>The tests of a module compile this file too, and add its stores.</summary>
+    static partial void AddModule(IServiceCollection services);
 
     private sealed record SiloDetails(SiloAddress SiloAddress) : ILocalSiloDetails
     {

@@ -1,5 +1,6 @@
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Outcomes.History;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Regression;
 using OrleansMl.Storage.Operations;

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes.History;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
 

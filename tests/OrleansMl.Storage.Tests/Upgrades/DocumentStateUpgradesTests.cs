@@ -91,13 +91,10 @@ public sealed class DocumentStateUpgradesTests
             "least_rows",
             "min_rows"
         );
-        Check(
-            "FederatedJobState",
-            DocumentStateUpgrades.OfFederatedJob,
-            new { spec = job, nextSpec = job },
-            "thaw_after",
-            "unfreeze_after"
-        );
+
+        // The module's tests check that its state lists this function.
+        var stored = Json(new { spec = job, nextSpec = job });
+        Assert.Equal(stored.Replace("thaw_after", "unfreeze_after", StringComparison.Ordinal), ListedUpgrade.ApplyTwice(DocumentStateUpgrades.OfFederatedJob, stored).ToJsonString());
     }
 
     [Theory]
@@ -167,23 +164,6 @@ public sealed class DocumentStateUpgradesTests
             $$$"""{"configuration":"{{{Current}}}","trials":[{"values":{"start_from.unfreeze_after":"2","output_features[0].loss":"{ quantile: 0.9 }"}}]}""",
             (string?)task["checkpoint"]
         );
-    }
-
-    [Theory]
-    [InlineData(3, true)]
-    [InlineData(10, null)]
-    public void A_job_with_its_own_limit_of_failed_rounds_still_fails_without_devices(
-        int failedRounds,
-        bool? expected
-    )
-    {
-        var job = ListedUpgrade.Apply(
-            "FederatedJobState",
-            StoppingUpgrade.Apply,
-            Json(new { spec = new { stop = new { failedRounds } } })
-        );
-
-        Assert.Equal(expected, (bool?)job["spec"]!["stop"]!["failWithoutDevices"]);
     }
 
     private static void Check(

@@ -9,7 +9,11 @@ internal static class ListedUpgrade
     public static JsonObject Apply(string state, Action<JsonObject> upgrade, string json)
     {
         Assert.Contains((state, upgrade), StateUpgrades.All);
-        var upgraded = JsonNode.Parse(json)!.AsObject();
+        return ApplyTwice(upgrade, json);
+    }
+
+    public static JsonObject ApplyTwice(Action<JsonObject> upgrade, string json)
+    {        var upgraded = JsonNode.Parse(json)!.AsObject();
         upgrade(upgraded);
 
         var once = upgraded.ToJsonString();

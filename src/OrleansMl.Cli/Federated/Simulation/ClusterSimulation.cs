@@ -3,7 +3,7 @@ using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Federated.Core.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;
 

@@ -2,7 +2,7 @@ using OrleansMl.Cli.Datasets;
 using OrleansMl.Cli.Serving;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Federated.Core.Simulation;
 using OrleansMl.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;

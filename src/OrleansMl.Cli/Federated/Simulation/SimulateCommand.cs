@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Core.Parsing;
+using OrleansMl.Federated.Core.Configuration;
+using OrleansMl.Federated.Core.Simulation;
 using OrleansMl.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;

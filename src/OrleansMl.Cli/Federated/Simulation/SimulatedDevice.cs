@@ -1,6 +1,6 @@
 using OrleansMl.Client.Federated;
-using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Core.Training.Jobs.Simulation;
+using OrleansMl.Federated.Core.Simulation;
 using OrleansMl.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;

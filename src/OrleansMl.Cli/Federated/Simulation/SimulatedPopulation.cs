@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 using OrleansMl.Client;
 using OrleansMl.Client.Federated;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Core.Training.Jobs.Simulation;
 using OrleansMl.Devices.Graphs;
+using OrleansMl.Federated.Core.Simulation;
 using OrleansMl.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;

@@ -2,7 +2,7 @@ using System.Net;
 using OrleansMl.Client;
 using OrleansMl.Client.Federated;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Federated.Core.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;
 

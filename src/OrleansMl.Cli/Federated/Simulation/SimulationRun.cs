@@ -1,7 +1,7 @@
 using OrleansMl.Client;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Federated.Devices;
-using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Federated.Core.Devices;
+using OrleansMl.Federated.Core.Simulation;
 using OrleansMl.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansMl.Cli.Federated.Simulation;
 using OrleansMl.Cli.Work;
-using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Federated.Core.Simulation;
 
 [assembly: ResultText<SimulationText, SimulationResult>(
     SimulationTask.Kind,

@@ -1,6 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Labeling.Manual;
-using OrleansMl.Core.Labeling.Manual;
+using OrleansMl.Core.Labeling;
 
 namespace OrleansMl.Cli.Labeling.Manual;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Core.Datasets.Export;
-using OrleansMl.Core.Labeling.Manual;
+using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Labeling.Manual;

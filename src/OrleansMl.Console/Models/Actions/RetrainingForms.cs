@@ -7,7 +7,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Console.Models.Actions;

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Splitting;
-using OrleansMl.Core.Labeling.Active;
+using OrleansMl.Core.Search.Probes;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Updates.Numbers;
 

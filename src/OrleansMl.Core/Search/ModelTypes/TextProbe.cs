@@ -1,4 +1,4 @@
-using OrleansMl.Core.Labeling.Active;
+using OrleansMl.Core.Search.Probes;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Search.ModelTypes;

@@ -36,6 +36,10 @@ internal static class GrpcEndpoints
             );
     }
 
+    public static bool IsGrpc(HttpRequest request) =>
+        request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase)
+        == true;
+
     /// <summary>Maps the inference, health and reflection services.</summary>
     public static void MapServices(IEndpointRouteBuilder routes)
     {

@@ -8,6 +8,7 @@ using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Sequences;
@@ -17,7 +18,6 @@ using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Projects;
-using OrleansMl.Services.Retraining;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Acceleration;
 using OrleansMl.Services.Serving.Residency;
@@ -112,7 +112,7 @@ internal sealed partial class ModelServingGrain(
         // Only the model's retraining grain checks these settings against the model, and creates the flow that they need.
         if (
             !IsUnchanged(current.Policy.Retraining, change.Policy.Retraining)
-            && RequestContext.Get(RetrainingSwitch.Header) is null
+            && RequestContext.Get(RetrainingNames.CheckedHeader) is null
         )
             throw new InvalidInputException(
                 $"retraining: this section cannot be changed in the serving policy. Omit it, and use 'oml model retrain {Model}' with --continuous or --stop."

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining.Decisions;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Monitoring;
 

@@ -8,6 +8,9 @@ internal abstract class DeletionRule(string kind)
     /// <summary>One of <see cref="DeletionKinds"/>.</summary>
     public string Kind => kind;
 
+    /// <summary>The kernel's kind before which a project's resources of this kind are deleted; null for a kind of the kernel itself.</summary>
+    public virtual string? Precedes => null;
+
     /// <summary>Lists the resources in all projects, without their versions.</summary>
     public abstract Task<IEnumerable<ListedResource>> ListAsync(ClusterScan scan);
 

@@ -17,6 +17,8 @@ internal sealed record Dependent(
     /// <summary>Whether retention policies keep the resource for this dependent, even if it does not block a deletion.</summary>
     public bool Retains { get; init; }
 
+    public static Dependent Of(string kind, string name) => new(new ResourceRef(kind, name));
+
     /// <summary>Describes the dependent by its kind and project alone.</summary>
     public string Anonymize(IProjects projects) =>
         $"a {Resource!.Kind.Replace('-', ' ')} of project '{Resource.ProjectIn(projects)}'";

@@ -136,7 +136,7 @@ internal sealed class ProjectRule(
     {
         // Resolved late, since this rule is one of them.
         List<ListedResource> contents = [];
-        foreach (var rule in services.GetRequiredService<IEnumerable<DeletionRule>>())
+        foreach (var rule in DeletionOrder.Sort(services.GetServices<DeletionRule>()))
             contents.AddRange(
                 (await rule.ListAsync(scan))
                     .Where(each =>

@@ -9,8 +9,8 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Erasure.Links;
+using OrleansMl.Services.Erasure.Steps;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Erasure.Datasets;
 
@@ -20,20 +20,23 @@ internal sealed class DatasetErasure(
     IGrainFactory grains,
     ShardErasure shards,
     ImagePruning images,
-    LabelErasure labels,
+    IEnumerable<IRowErasure> modules,
     DatasetRows derived,
     IDeletions deletions,
     IArtifactReferences references,
     TimeProvider time
-)
+) : IErasureStep
 {
     private const int MaxListings = 10;
 
     private readonly HashSet<(DatasetVersionId, DateTimeOffset)> _clean = [];
     private readonly Dictionary<string, DatasetRows.JudgedShard> _judged = [];
 
-    public async Task RunAsync(RowTrace trace, CancellationToken cancellationToken)
+    public ErasurePhase Phase => ErasurePhase.Datasets;
+
+    public async Task RunAsync(ErasurePass pass, CancellationToken cancellationToken)
     {
+        var trace = pass.Trace;
         var attempt = trace.Attempt;
         _judged.Clear();
         HashSet<string> seen = [];
@@ -182,7 +185,8 @@ internal sealed class DatasetErasure(
         if (rows + cells > 0)
         {
             attempt.AddSource(LineageNodeIds.Of(version.Id));
-            await labels.RunAsync(attempt, version, positions, cancellationToken);
+            foreach (var module in modules)
+                await module.RunAsync(attempt, version, positions, cancellationToken);
         }
 
         var detail =

@@ -1,11 +1,11 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Identity;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Erasure.Links;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Labeling;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Monitoring;

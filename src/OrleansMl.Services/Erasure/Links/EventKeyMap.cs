@@ -6,7 +6,6 @@ using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Erasure.Links;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Learners;
 
 namespace OrleansMl.Services.Erasure.Links;
 
@@ -120,7 +119,7 @@ internal static class EventKeyMap
                 JsonEraser.Concerns(values, message)
                 || (
                     (keyFields, message.Key) is ({ } fields, { } key)
-                    && KeyErasure.Identifies(values, key, fields)
+                    && ErasedKeys.Identifies(values, key, fields)
                 )
             );
         return new(

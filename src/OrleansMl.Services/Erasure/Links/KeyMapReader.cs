@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Erasure.Links;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration;

@@ -2,7 +2,6 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Erasure.Links;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Learners;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Erasure.Links;
@@ -36,7 +35,7 @@ internal sealed class TopicFilter(RowTrace trace, string topic) : ITopicFilter
 
     public bool Removes(LearnedKey key)
     {
-        if (KeyErasure.Identifies(_values, key.Key, key.Fields))
+        if (ErasedKeys.Identifies(_values, key.Key, key.Fields))
             return true;
 
         // The key may also have learned from someone else's expired events, so all that it counts must be known as erased.
@@ -50,7 +49,7 @@ internal sealed class TopicFilter(RowTrace trace, string topic) : ITopicFilter
         if (
             HasOtherMatches
             && (
-                KeyErasure.Identifies(_values.Everywhere, key.Key, key.Fields)
+                ErasedKeys.Identifies(_values.Everywhere, key.Key, key.Fields)
                 || key.Samples.Any(sample =>
                     !removed.Contains(sample.Position) && Concerns(_values.Everywhere, sample.Data)
                 )

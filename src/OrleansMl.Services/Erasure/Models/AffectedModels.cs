@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Services.Comparisons;
+using OrleansMl.Services.Erasure.Steps;
 using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Services.Erasure.Models;
@@ -13,14 +14,14 @@ internal sealed class AffectedModels(
     IDatabaseSearch database,
     IGrainFactory grains,
     LineageStubs lineages
-)
+) : IErasureStep
 {
-    public async Task FindAsync(
-        ErasureAttempt attempt,
-        Mentions mentions,
-        CancellationToken cancellationToken
-    )
+    public ErasurePhase Phase => ErasurePhase.Models;
+
+    public async Task RunAsync(ErasurePass pass, CancellationToken cancellationToken)
     {
+        var attempt = pass.Attempt;
+        var mentions = pass.Mentions;
         List<ModelVersionSnapshot> versions = [];
         foreach (
             var key in (await database.ListKeysAsync("model-version", cancellationToken)).Where(

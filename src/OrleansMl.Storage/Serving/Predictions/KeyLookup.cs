@@ -1,5 +1,5 @@
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining.Tables;
+using OrleansMl.Core.Outcomes.Tables;
 
 namespace OrleansMl.Storage.Serving.Predictions;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Storage.Serving.Predictions;

@@ -3,6 +3,7 @@ using Google.Protobuf.Reflection;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Patterns;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Federated;
 using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Silo.Tests.Security.Leaks;
@@ -12,7 +13,7 @@ internal static class RouteRequests
 {
     private static readonly ServiceDescriptor[] GrpcServices =
     [
-        .. new[] { typeof(AccessRequirement).Assembly, typeof(Endpoints).Assembly }
+        .. new[] { typeof(AccessRequirement).Assembly, typeof(FederatedModule).Assembly }
             .SelectMany(assembly => assembly.GetTypes())
             .Where(type => type.Name.EndsWith("Reflection", StringComparison.Ordinal))
             .Select(type => type.GetProperty("Descriptor")?.GetValue(null))

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Code;
+using OrleansMl.Core.Security.Tasks;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Limits;
 using OrleansMl.Services.Operations;

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Serving.Predictions;
 using OrleansMl.Storage.Tests.Operations;

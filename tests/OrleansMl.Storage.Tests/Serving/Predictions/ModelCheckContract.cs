@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Serving;
 using OrleansMl.Storage.Serving.Predictions;

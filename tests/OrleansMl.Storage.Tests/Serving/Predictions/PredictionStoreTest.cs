@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Retraining;
+using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Regression;
 using OrleansMl.Storage.Operations;

@@ -1,6 +1,0 @@
-namespace OrleansMl.Core.Federated.Devices;
-
-/// <summary>The claims in a device token.</summary>
-/// <param name="LabelSet">The device's <see cref="Federated.LabelSet"/> when the token was issued.</param>
-/// <param name="Expires">The expiry time, with one-second precision.</param>
-public readonly record struct DeviceClaims(long Number, int LabelSet, DateTimeOffset Expires);

@@ -1,6 +1,0 @@
-using OrleansMl.Core.Training.Evaluators;
-
-namespace OrleansMl.Core.Retraining.Delays;
-
-/// <summary>A label that an open prediction may have, and its probability.</summary>
-public readonly record struct WeightedLabel(GroundTruth Label, double Weight);

@@ -1,5 +1,0 @@
-namespace OrleansMl.Gateway.Federated;
-
-/// <summary>The response to a bulk device registration.</summary>
-/// <param name="Devices">The devices in registration order. Their secrets are returned only here.</param>
-internal sealed record DevicesResponse(IReadOnlyList<NewDevice> Devices);

@@ -1,5 +1,0 @@
-namespace OrleansMl.Gateway.Federated;
-
-/// <summary>The acknowledgment of a partial update.</summary>
-/// <param name="Received">The number of bytes received so far.</param>
-internal sealed record PartReceived(long Received);

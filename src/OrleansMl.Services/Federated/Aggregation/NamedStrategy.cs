@@ -1,6 +1,0 @@
-using OrleansMl.Contracts.Extensibility;
-
-namespace OrleansMl.Services.Federated.Aggregation;
-
-/// <summary>A host's strategy, with the name that jobs give in <c>strategy.name</c>.</summary>
-public sealed record NamedStrategy(string Name, IFederatedStrategy Strategy);
