@@ -4,6 +4,11 @@ using OrleansMl.Core.Training.Metrics.Intervals;
 namespace OrleansMl.Core.Comparisons;
 
 /// <summary>The differences between two models' losses on the same rows, and their sampling noise. Not thread-safe.</summary>
+/// <remarks>
+/// This is a paired t-test of a weighted mean. Rows of one customer or one day are correlated, which makes the usual standard error too small.
+/// The cluster-robust variance sums each row's influence on the mean within its group or period, and treats only those sums as independent. It
+/// is noisy when the clusters are few, so the most cautious of the estimates counts.
+/// </remarks>
 internal sealed class PairedLossDifferences
 {
     private readonly List<(double Gain, double Weight)> _gains = [];

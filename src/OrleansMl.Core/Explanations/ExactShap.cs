@@ -9,6 +9,11 @@ namespace OrleansMl.Core.Explanations;
 /// Computes exact SHAP values per column for models that end in trees or a linear layer. This requires that each encoded feature is computed
 /// from one column, as with scaling, imputation and one-hot encoding. Both conditions are checked on the rows themselves.
 /// </summary>
+/// <remarks>
+/// The graph is cut before its last learned layer. The first part encodes the rows, and the layer's Shapley values have a closed form for trees
+/// and for weighted sums. The features of one column act as one player. Which column a feature comes from is found by group testing, with one
+/// run of the encoder for each bit of a column's number, so no operator of the graph needs to be understood.
+/// </remarks>
 public static class ExactShap
 {
     /// <summary>The most encoded values (rows × features) that are held in memory, three times over.</summary>

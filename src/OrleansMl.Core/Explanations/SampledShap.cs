@@ -8,6 +8,11 @@ namespace OrleansMl.Core.Explanations;
 /// Estimates SHAP values of any model from random feature orders. A set of features is valued by the mean prediction over the whole background,
 /// so the values add up to the prediction minus the base value, however few orders are sampled.
 /// </summary>
+/// <remarks>
+/// This is permutation sampling with the interventional value function. For each order, features are switched one by one from the background
+/// rows' values to the explained row's, and each is credited with the change of the mean prediction. The mean over the orders is an unbiased
+/// estimate of the Shapley value. <see cref="Attribution.ShapleyAsync"/> pairs each order with its reverse.
+/// </remarks>
 /// <param name="problem">The rows.</param>
 /// <param name="predict">Returns the served output for a batch of inputs.</param>
 /// <param name="batchRows">The most rows per batch.</param>

@@ -7,6 +7,12 @@ namespace OrleansMl.Core.Incidents;
 /// The rank correlations that hold within every block of the history. They reveal faults that keep a column's own distribution: a shifted
 /// hour, an inverted flag, or values in the wrong rows. Immutable.
 /// </summary>
+/// <remarks>
+/// Numbers are replaced by their ranks in the history, categories by indicators, and cyclic columns by a sine and a cosine. A pair of these
+/// features is stable if its mean correlation over the history's blocks is large compared with its spread. A column's agreement is the slope of
+/// a weighted least-squares fit, through the origin, of a block's stable correlations on their means, with inverse-variance weights. For a
+/// cyclic column, the same fit over complex numbers gives a rotation, whose angle is the shift.
+/// </remarks>
 internal sealed class BlockRelations
 {
     // The cost is quadratic in the features.

@@ -4,6 +4,11 @@ using OrleansMl.Core.Numerics;
 namespace OrleansMl.Core.Incidents;
 
 /// <summary>The distribution of one column in a block of rows.</summary>
+/// <remarks>
+/// The summary is a small sketch of the quantile function. In one dimension, the Wasserstein distance of two distributions is the mean absolute
+/// difference of their quantile functions, so two sketches give it without the rows. The outer 5% on each side are trimmed, because single
+/// outliers would dominate it.
+/// </remarks>
 [GenerateSerializer, Immutable]
 [Alias("oml.BlockSummary")]
 public sealed record BlockSummary

@@ -5,6 +5,11 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Core.Incidents;
 
 /// <summary>Derives the bounds beyond which a single number is suspect.</summary>
+/// <remarks>
+/// The bounds are outlier fences, some multiples of the earlier range outside it. The studentized range, which is the range in standard
+/// deviations, shows how heavy the tails are: it is about 7 for a few thousand normal values. The fences widen with the square of its excess,
+/// up to tenfold. They use only a column's stored statistics, so no rows are read.
+/// </remarks>
 public static class PlausibleRanges
 {
     /// <summary>A value this many range widths outside the earlier range is not sampling noise.</summary>

@@ -1,6 +1,12 @@
 namespace OrleansMl.Core.Incidents;
 
 /// <summary>Finds the faults of a block that show only between its columns.</summary>
+/// <remarks>
+/// Two columns are swapped if each is now much nearer to the other's previous distribution than to its own. The other faults keep a column's
+/// distribution, and are read from its agreement with the stable correlations of <see cref="BlockRelations"/>: a negative one is an inverted
+/// flag, a rotated one a shifted hour, and one near 0 values in the wrong rows. Columns are removed greedily, the strongest evidence first, and
+/// the agreement of the rest is computed again without them.
+/// </remarks>
 internal sealed class RelationCheck(
     IReadOnlyList<ColumnHistory> columns,
     IReadOnlyList<ColumnCheck> checks,

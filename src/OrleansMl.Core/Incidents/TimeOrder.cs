@@ -4,6 +4,11 @@ using OrleansMl.Core.Numerics;
 namespace OrleansMl.Core.Incidents;
 
 /// <summary>Tests whether a column's values depend on the position of their row, as in data that was recorded over time.</summary>
+/// <remarks>
+/// Both tests use ranks, so outliers and the column's scale do not matter. The lag-1 autocorrelation of the ranks finds short-range dependence;
+/// under independence, its standard error is about 1/√n. A Kruskal-Wallis test between eight consecutive periods finds a slow drift that is too
+/// small to show between neighbors. The thresholds are strict, because every column is tested.
+/// </remarks>
 internal static class TimeOrder
 {
     private const double MinCorrelation = 0.1;

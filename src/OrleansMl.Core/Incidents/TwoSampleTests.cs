@@ -3,6 +3,11 @@ using OrleansMl.Updates.Numbers;
 namespace OrleansMl.Core.Incidents;
 
 /// <summary>Computes p-values under the null hypothesis that two samples have the same distribution.</summary>
+/// <remarks>
+/// The tests of counts condition on the total of both samples, which removes the unknown common rate. The new sample's count is then
+/// hypergeometric for rows, and binomial for Poisson counts of pairs. Their tails are summed exactly, or given by the incomplete beta function,
+/// because the p-values that matter lie far out, where a normal approximation fails.
+/// </remarks>
 internal static class TwoSampleTests
 {
     /// <summary>The false-alarm rate of one kind of test over all columns.</summary>

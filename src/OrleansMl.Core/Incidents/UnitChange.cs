@@ -3,6 +3,12 @@ using OrleansMl.Core.Numerics;
 namespace OrleansMl.Core.Incidents;
 
 /// <summary>Distinguishes a change of unit from drift. Seasons move a column gradually; a new unit rescales all its values at once.</summary>
+/// <remarks>
+/// There are two kinds of evidence. If a column's values recur, each common conversion is undone, and the results are looked up among the known
+/// values. A binomial likelihood ratio compares their match rate with that of slightly wrong factors, which match only by coincidence.
+/// Otherwise, the logarithms of the magnitudes are compared, in which a factor is a shift. A large shift counts if it leaves a gap to all
+/// earlier periods. A small one must also move all quantiles alike, and be near a common conversion.
+/// </remarks>
 internal sealed class UnitChange
 {
     private const int MinDistinct = 4;

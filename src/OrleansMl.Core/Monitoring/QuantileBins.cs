@@ -4,6 +4,11 @@ using OrleansMl.Core.Datasets;
 namespace OrleansMl.Core.Monitoring;
 
 /// <summary>Cuts a reference distribution into bins. An edge is the upper end of its bin.</summary>
+/// <remarks>
+/// These are equal-frequency bins: each holds about the same fraction of the reference, so a distance between histograms is as sensitive in the
+/// tails as in the middle, and no bin's expected count is near 0. The outer bins are open-ended. Quantiles that coincide are merged, so a
+/// column with few values has fewer bins.
+/// </remarks>
 internal static class QuantileBins
 {
     // Below these, a value may be frequent only by chance, or because the stored distribution omits its neighbors.

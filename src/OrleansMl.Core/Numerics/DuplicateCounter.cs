@@ -7,6 +7,11 @@ namespace OrleansMl.Core.Numerics;
 /// Counts duplicate rows within a table, and between it and another table, by hash. The caller's hash defines which rows are equal.
 /// Not thread-safe.
 /// </summary>
+/// <remarks>
+/// This is adaptive distinct sampling. When the table of counts is full, the largest admitted hash is halved, which drops about half of the
+/// distinct rows. Whether a row is kept depends only on its hash, so the number of its copies stays exact, and fractions within the sample
+/// estimate those of the whole table.
+/// </remarks>
 /// <param name="capacity">
 /// The most distinct rows to keep. Beyond it, only small hashes are counted: a random sample with either all copies of a row or none.
 /// </param>

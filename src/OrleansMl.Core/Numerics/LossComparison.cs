@@ -7,6 +7,12 @@ namespace OrleansMl.Core.Numerics;
 /// The difference between a candidate's loss and a reference's. Promotions, canaries and online runs all decide with it, and differ only in
 /// the confidence and the tolerance that they ask for.
 /// </summary>
+/// <remarks>
+/// The gain is treated as normal with a known standard error. A single decision is a one-sided test, with a tolerance as the smallest effect
+/// that matters. Repeating such a test while rows arrive would inflate its error rate, so <see cref="IsWorseAtAnyLook"/> and <see
+/// cref="RulesOut"/> are sequential probability ratio tests. For a rise d, a gain g and a standard error s, the logarithm of their likelihood
+/// ratio is d(−g − d/2) / s².
+/// </remarks>
 /// <param name="Gain">The reference's mean loss minus the candidate's.</param>
 /// <param name="StandardError">The gain's standard error: 0 for an exact gain, and infinite if it is unknown.</param>
 /// <param name="Rows">The number of rows that were compared; 0 if it is unknown.</param>

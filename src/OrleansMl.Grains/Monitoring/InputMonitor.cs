@@ -357,14 +357,14 @@ internal sealed partial class InputMonitor(
             cancellationToken
         );
 
-        var writer = new InputAlerts(profile, policy);
+        var writer = new InputAlerts(profile);
         var now = time.GetUtcNow();
         List<AlertSnapshot> alerts = [];
         List<Incident> reported = [];
         List<string> harmless = [];
         foreach (
-            var (rank, (fault, continued)) in writer
-                .Group(findings, active)
+            var (rank, (fault, continued)) in new FaultGroups(profile, policy)
+                .Of(findings, active)
                 .Where(each =>
                     each.Active is not null || traffic?.Supports(each.Fault) is not false
                 )
@@ -392,10 +392,10 @@ internal sealed partial class InputMonitor(
             var effect = isEstimated
                 ? await references.EstimateAsync(profile.Version, probe!, fault, cancellationToken)
                 : null;
-            var newest = writer.ViewOf(fault) is { } view
+            var newest = profile.Sampling!.ViewOf(fault) is { } view
                 ? await references.FindNewestRowAsync(view)
                 : null;
-            var message = writer.Describe(fault, effect, newest, now);
+            var message = FaultText.Describe(profile.Sampling!, fault, effect, newest, now);
             if (continued is null && !InputAlerts.Matters(fault, effect))
             {
                 harmless.Add(message);

@@ -5,6 +5,11 @@ using OrleansMl.Core.Training.Tasks.Forecasts;
 namespace OrleansMl.Core.Comparisons.Forecasts;
 
 /// <summary>Chooses the windows on which one or two forecasts are scored.</summary>
+/// <remarks>
+/// This is rolling-origin evaluation. Each series is cut into consecutive windows of the shorter horizon, and every version forecasts a window
+/// from the same origin. A value is scored only if all versions can forecast it without having been fitted on it. If there is no such value,
+/// in-sample ones are scored with a warning.
+/// </remarks>
 /// <param name="sides">The candidate, and then any version that it is compared with.</param>
 internal sealed class WindowSelection(IReadOnlyList<ForecastSide> sides)
 {

@@ -3,6 +3,10 @@ using System.Numerics.Tensors;
 namespace OrleansMl.Core.Explanations.Scores;
 
 /// <summary>Scores that are weighted sums of the encoded features.</summary>
+/// <remarks>
+/// A weighted sum has no interactions, so a feature adds the same amount to every coalition. Its interventional Shapley value is its weight
+/// times its distance from its mean in the background, and a column's value is the sum over its features.
+/// </remarks>
 /// <param name="Weights">For each score, one weight per feature.</param>
 /// <param name="Bias">The constant term of each score.</param>
 public sealed record LinearScores(double[][] Weights, double[] Bias) : ScoreLayer(Bias)

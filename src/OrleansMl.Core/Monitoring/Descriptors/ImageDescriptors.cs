@@ -4,6 +4,11 @@ using OrleansMl.Updates.Images;
 namespace OrleansMl.Core.Monitoring.Descriptors;
 
 /// <summary>Summarizes an image file in a few numbers that do not depend on its format.</summary>
+/// <remarks>
+/// The image is resized to 96 × 96 pixels. Brightness and contrast are the mean and the absolute deviation of the BT.601 luma, and color is
+/// measured on the two opponent axes. Edges are the sum of absolute central differences. Sharpness is the sum of the absolute Laplacian
+/// relative to those: blur weakens second derivatives more than first ones, while a change of contrast scales both.
+/// </remarks>
 public static class ImageDescriptors
 {
     private const int Side = 96;

@@ -8,6 +8,12 @@ namespace OrleansMl.Core.Monitoring.Distance;
 /// Finds rows that are far from the reference data, by their mean Mahalanobis distance to the nearest reference rows. The metric exposes
 /// broken correlations, and the neighbors expose gaps between clusters. Immutable.
 /// </summary>
+/// <remarks>
+/// This is k-nearest-neighbor outlier detection with k = 5, in coordinates that <see cref="Whitening"/> has decorrelated. The threshold is set
+/// by split conformal prediction: it is an order statistic of the distances of held-out rows, so a normal row exceeds it with at most the
+/// requested probability, whatever the distribution, if it is exchangeable with them. A flagged row names the input that contributes most to
+/// the squared distance from its nearest neighbor.
+/// </remarks>
 public sealed class DistanceDetector
 {
     /// <summary>The fewest reference rows, and the fewest held-out rows, that a detector is fitted on.</summary>

@@ -4,6 +4,12 @@ using OrleansMl.Core.Numerics;
 namespace OrleansMl.Core.Monitoring.Distance;
 
 /// <summary>Maps points so that the Euclidean distance between them is their Mahalanobis distance. Immutable.</summary>
+/// <remarks>
+/// With the Cholesky decomposition Σ = LLᵀ of the covariance matrix, the squared Mahalanobis distance dᵀΣ⁻¹d is the squared length of L⁻¹d.
+/// Each point is therefore transformed once, by forward substitution, and a search for neighbors needs only Euclidean distances. The ridge
+/// keeps Σ positive definite when columns are collinear, as one-hot columns are, and limits how far a small step against a strong correlation
+/// can be.
+/// </remarks>
 internal sealed class Whitening
 {
     // The rows of the lower Cholesky factor L of the covariance matrix.

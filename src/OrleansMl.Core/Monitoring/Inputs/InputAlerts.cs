@@ -1,43 +1,19 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
-using OrleansMl.Core.Documents;
 using OrleansMl.Core.Incidents;
-using OrleansMl.Core.Operations;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Inputs;
 
-/// <summary>Turns the incidents of a block into alerts, one for each fault.</summary>
-public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
+/// <summary>Decides whether a fault of a version's inputs deserves an alert, and creates or continues it.</summary>
+public sealed class InputAlerts(VersionProfile profile)
 {
-    private const int MaxListed = 5;
-
     // Below these effects, an incident that sound data can show too is harmless.
     private const double MinEffect = 0.01;
     private const double MinEffectOfDrift = 0.03;
 
     private readonly SamplePlan _plan = profile.Sampling!;
-
-    /// <summary>Groups incidents into faults, each with the active alert that it continues.</summary>
-    public IEnumerable<(Incident Fault, AlertSnapshot? Active)> Group(
-        BlockFindings findings,
-        IReadOnlyList<AlertSnapshot> active
-    ) =>
-        findings
-            .Incidents.Where(incident => !HasOwnRule(incident))
-            .Select(incident =>
-                (
-                    Incident: incident,
-                    Active: active.FirstOrDefault(alert => Continues(incident, alert))
-                )
-            )
-            .Where(each => each.Active is not null || !findings.IsUnconfirmed(each.Incident))
-            .OrderBy(each => each.Incident.Cause is not IncidentCause.Stuck)
-            .GroupBy(each => each.Active?.Id ?? SourceOf(each.Incident))
-            .Select(same =>
-                (Incident.Combine([.. same.Select(each => each.Incident)]), same.First().Active)
-            );
 
     /// <summary>Returns whether a new fault deserves an alert.</summary>
     public static bool Matters(Incident fault, EstimatedEffect? effect)
@@ -47,57 +23,11 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
             is IncidentCause.Jump
                 or IncidentCause.LostRelation
                 or IncidentCause.NewCategories;
-        return fault.IsCertain
-            || (
-                effect is null
-                    ? !mayBeDrift
-                    : effect.Size >= (mayBeDrift ? MinEffectOfDrift : MinEffect)
-            );
-    }
-
-    /// <summary>Returns the feature view that supplies all of a fault's inputs, or null.</summary>
-    public string? ViewOf(Incident fault) =>
-        fault
-            .Columns.Select(column => _plan.Inputs[column].Tensor.Feature?.View)
-            .Distinct()
-            .ToList()
-            is [var only]
-            ? only
-            : null;
-
-    /// <summary>Describes a fault and its effect on the predictions.</summary>
-    /// <param name="newest">The time of the newest row of its feature view, if it has one.</param>
-    public string Describe(
-        Incident fault,
-        EstimatedEffect? effect,
-        DateTimeOffset? newest,
-        DateTimeOffset now
-    )
-    {
-        List<string> sentences = [fault.Sentence];
-        var others = fault
-            .Columns.Skip(1)
-            .Distinct()
-            .Select(column => $"'{_plan.Inputs[column].Column.Name}'")
-            .ToList();
-        if (
-            others.Count > 0
-            && fault.Cause is not (IncidentCause.Swapped or IncidentCause.LostRelation)
-        )
-            sentences.Add(
-                $"It also affects {string.Join(", ", others.Take(MaxListed))}{(others.Count > MaxListed ? Invariant($" and {others.Count - MaxListed} more") : "")}."
-            );
-        if (ViewOf(fault) is { } view)
-            sentences.Add(
-                newest is { } time
-                    ? Invariant(
-                        $"The values come from the feature view {view}, whose newest row is from {time.UtcDateTime:yyyy-MM-dd HH:mm} UTC, {DurationText.Describe((now - time).TotalSeconds)} ago."
-                    )
-                    : $"The values come from the feature view {view}."
-            );
-        if (effect is not null)
-            sentences.Add(effect.Description);
-        return string.Join(' ', sentences);
+        if (fault.IsCertain)
+            return true;
+        return effect is null
+            ? !mayBeDrift
+            : effect.Size >= (mayBeDrift ? MinEffectOfDrift : MinEffect);
     }
 
     /// <summary>Returns a fault's alert without its message.</summary>
@@ -114,42 +44,21 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
         [
             .. fault.Columns.Select(column => _plan.Inputs[column].Tensor.Name).Distinct(),
         ];
-        var cause = NameOf(fault.Cause);
-        var alert = active
-            ?? DiagnosedAlerts.Create(
-                profile.Version,
-                AlertKinds.Input,
-                Invariant($"{cause}.{fault.Columns[0]}"),
-                since,
-                now
-            ) with
-            {
-                Cause = cause,
-                Feature = inputs[0],
-                FeatureView = ViewOf(fault),
-                Severity = AlertSeverities.Warning,
-            };
-        alert = alert with
-        {
-            Measure =
-                fault.Cause is IncidentCause.MissingValues
-                    ? WatchMeasure.MissingDifference
-                    : alert.Measure,
-            Inputs =
-                alert.Cause == cause || alert.FeatureView is not null
-                    ? [.. (alert.Inputs ?? []).Union(inputs)]
-                    : alert.Inputs,
-            Value = fault.Fraction,
-            Fraction = fault.Fraction,
-        };
-        return effect is null || alert.IsEffectMeasured == true
-            ? alert
-            : alert with
+        var alert = active ?? Open(fault, inputs[0], since, now);
+        if (fault.Cause is IncidentCause.MissingValues)
+            alert = alert with { Measure = WatchMeasure.MissingDifference };
+        if (alert.Cause == NameOf(fault.Cause) || alert.FeatureView is not null)
+            alert = alert with { Inputs = [.. (alert.Inputs ?? []).Union(inputs)] };
+
+        // An effect that was measured on outcomes is better than any estimate.
+        if (effect is not null && alert.IsEffectMeasured != true)
+            alert = alert with
             {
                 Effect = effect.LossIncrease,
                 IsEffectMeasured = false,
                 Severity = DiagnosedAlerts.SeverityOf(effect.Size),
             };
+        return alert with { Value = fault.Fraction, Fraction = fault.Fraction };
     }
 
     public static string NameOf(IncidentCause cause) =>
@@ -159,42 +68,21 @@ public sealed class InputAlerts(VersionProfile profile, WatchPolicy policy)
         Enum.GetValues<IncidentCause>()
             .FirstOrDefault(each => NameOf(each) == alert.Cause, IncidentCause.Jump);
 
-    private bool HasOwnRule(Incident incident) =>
-        incident.Cause is IncidentCause.MissingValues
-        && _plan.Inputs[incident.Columns[0]] is var input
-        && profile.Features.First(feature => feature.Name == (input.Matrix ?? input.Tensor.Name))
-            is var feature
-        && policy.Alerts.Any(rule =>
-            rule.Measure is WatchMeasure.MissingDifference && feature.IsMeasuredBy(rule)
-        );
-
-    private bool Continues(Incident incident, AlertSnapshot alert)
+    private AlertSnapshot Open(
+        Incident fault,
+        string input,
+        DateTimeOffset since,
+        DateTimeOffset now
+    )
     {
-        var cause = CauseOf(alert);
-
-        // The features of a stale view show it in different ways.
-        if (
-            cause is IncidentCause.Stuck
-            && alert.FeatureView is not null
-            && alert.FeatureView == ViewOf(incident)
-        )
-            return true;
-        return Incident.AreAlike(cause, incident.Cause)
-            && incident.Columns.Any(column =>
-                alert.Inputs!.Contains(_plan.Inputs[column].Tensor.Name)
-            );
+        var cause = NameOf(fault.Cause);
+        var key = Invariant($"{cause}.{fault.Columns[0]}");
+        return DiagnosedAlerts.Create(profile.Version, AlertKinds.Input, key, since, now) with
+        {
+            Cause = cause,
+            Feature = input,
+            FeatureView = _plan.ViewOf(fault),
+            Severity = AlertSeverities.Warning,
+        };
     }
-
-    /// <summary>Returns a key that new incidents share if one failed source explains them all.</summary>
-    private string SourceOf(Incident incident) =>
-        ViewOf(incident)
-        ?? (
-            incident.Cause
-                is IncidentCause.Stuck
-                    or IncidentCause.MissingValues
-                    or IncidentCause.Placeholder
-                    or IncidentCause.Zeros
-                ? $"{incident.Cause}"
-                : Invariant($"{incident.Cause} {incident.Columns[0]}")
-        );
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Tasks;
 
@@ -33,6 +34,13 @@ public sealed record SamplePlan(
     /// <summary>Whether a sampled row is all that the model needs.</summary>
     internal bool CoversAllInputs =>
         PackedInputs.Expand(Signature).Inputs.Count(input => !input.Optional) == Inputs.Count;
+
+    /// <summary>Returns the feature view that supplies all of a fault's inputs, or null.</summary>
+    public string? ViewOf(Incident fault) =>
+        fault.Columns.Select(column => Inputs[column].Tensor.Feature?.View).Distinct().ToList()
+            is [var only]
+            ? only
+            : null;
 
     /// <summary>Returns null if no input has a history.</summary>
     /// <param name="expanded">The signature with a tensor for each packed column.</param>

@@ -8,6 +8,13 @@ using static System.FormattableString;
 namespace OrleansMl.Core.Monitoring.Quality;
 
 /// <summary>Recognizes ground truth that no plausible model would be so wrong about.</summary>
+/// <remarks>
+/// A stale model predicts little, but it is not anticorrelated with the truth, and not off by a constant factor. Two classes count as inverted
+/// if Tjur's coefficient of discrimination, the difference between their mean predicted probabilities, is 3.5 standard errors below 0, or if
+/// the ROC AUC is that far below 0.5. Numbers must first be significantly correlated with the predictions. They are then inverted if the
+/// correlation is negative and the means have opposite signs, and rescaled if both their root mean square and their regression slope on the
+/// predictions show the factor.
+/// </remarks>
 internal static class LabelCheck
 {
     private const double MinEvidence = 3.5;

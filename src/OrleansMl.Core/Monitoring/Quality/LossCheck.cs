@@ -7,6 +7,12 @@ using static System.FormattableString;
 namespace OrleansMl.Core.Monitoring.Quality;
 
 /// <summary>Compares the loss of a block of outcomes with the test score and with the recent past.</summary>
+/// <remarks>
+/// Each comparison is a one-sided z-test of the block's loss against a reference that is taken as exact, together with a minimum effect size,
+/// because many outcomes make any rise significant. There are three findings: a sudden rise above both references, a loss that has about
+/// doubled since the test, and a smaller rise with a systematic bias. A bias counts if it is at least half of the RMSE, or if the rarer class
+/// is more than twice or less than half as frequent as the model expects.
+/// </remarks>
 /// <param name="test">The loss on held-out rows; null if it is unknown.</param>
 /// <param name="recent">The median loss of the preceding blocks; null if they are too few.</param>
 internal sealed class LossCheck(

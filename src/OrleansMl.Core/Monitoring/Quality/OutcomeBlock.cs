@@ -4,6 +4,11 @@ using OrleansMl.Core.Training.Metrics;
 namespace OrleansMl.Core.Monitoring.Quality;
 
 /// <summary>Consecutive windows of a version's predictions that together have enough outcomes to be judged.</summary>
+/// <remarks>
+/// Outcomes often arrive by class: a fraud is reported sooner than its absence. While a block is incomplete, its log loss is therefore also
+/// estimated by post-stratification, which weights each class's mean loss by its usual frequency. The lower of the two estimates counts, so a
+/// delay alone raises no alert.
+/// </remarks>
 internal sealed record OutcomeBlock(DateTimeOffset From, DateTimeOffset To, MetricSums Sums)
 {
     private const int MinOutcomes = 50;
