@@ -1,6 +1,3 @@
-using ArchUnitNET.Domain;
-using ArchUnitNET.Loader;
-
 namespace OrleansMl.Architecture.Tests;
 
 /// <summary>A project's areas are its top-level folders. Their dependencies must be acyclic, so that each can be read and moved independently.</summary>
@@ -29,17 +26,13 @@ public sealed class AreaTests
     /// <summary>Finds the dependencies between areas that are part of a cycle.</summary>
     private static IEnumerable<string> Circles(System.Reflection.Assembly assembly, string root)
     {
-        var steps = new ArchLoader()
-            .LoadAssembly(assembly)
-            .Build()
-            .Types.SelectMany(type => type.Dependencies)
-            // All generic parameters of one name are treated as one type, wherever they are declared.
-            .Where(dependency => dependency.Target is not GenericParameter)
+        var steps = TypeDependencies
+            .Of(assembly.Location)
             .Select(dependency =>
                 (
-                    From: AreaOf(dependency.Origin, root),
-                    To: AreaOf(dependency.Target, root),
-                    What: $"{dependency.Origin.Name} names {dependency.Target.Name}"
+                    From: AreaOf(dependency.From.Namespace, root),
+                    To: AreaOf(dependency.To.Namespace, root),
+                    What: $"{dependency.From.Name} names {dependency.To.Name}"
                 )
             )
             .Where(step => step.From is not null && step.To is not null && step.From != step.To)
@@ -67,8 +60,8 @@ public sealed class AreaTests
     }
 
     /// <summary>The part of a type's namespace below the project's; null for types of the project's own folder and of others.</summary>
-    private static string? AreaOf(IType type, string root) =>
-        type.Namespace?.FullName.StartsWith(root + ".", StringComparison.Ordinal) == true
-            ? type.Namespace!.FullName[(root.Length + 1)..].Split('.')[0]
+    private static string? AreaOf(string space, string root) =>
+        space.StartsWith(root + ".", StringComparison.Ordinal)
+            ? space[(root.Length + 1)..].Split('.')[0]
             : null;
 }
