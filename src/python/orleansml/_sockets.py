@@ -37,6 +37,12 @@ class _Handler(urllib.request.HTTPHandler):
 
 
 class _SecureHandler(urllib.request.HTTPSHandler):
+    def __init__(self) -> None:
+        # Without a context, each connection creates its own. The base class would read the trusted certificates
+        # for every call, which takes longer than a request over plain HTTP.
+        urllib.request.AbstractHTTPHandler.__init__(self)
+        self._context = None
+
     def do_open(self, http_class: Any, req: urllib.request.Request, **options: Any) -> http.client.HTTPResponse:
         return super().do_open(_SecureConnection, req, **options)
 
