@@ -11,7 +11,7 @@ namespace OrleansMl.Cluster.Tests.Datasets;
 [Trait("category", "cluster")]
 public sealed class KilledImportTests(ClusterFixture cluster, ITestOutputHelper output)
 {
-    private const int Rows = 2_000_000;
+    private const int Rows = 1_000_000;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

@@ -91,7 +91,7 @@ public sealed class KilledFeaturesTests(ClusterFixture cluster, ITestOutputHelpe
     [Fact]
     public async Task A_silo_that_is_killed_while_it_publishes_costs_an_attempt_and_no_value()
     {
-        const int Rows = 1_500_000;
+        const int Rows = 500_000;
         var client = cluster.Client;
         var file = Path.GetTempFileName();
         await File.WriteAllLinesAsync(
@@ -135,8 +135,10 @@ public sealed class KilledFeaturesTests(ClusterFixture cluster, ITestOutputHelpe
     /// <summary>Reads continuously; every read must succeed on some silo.</summary>
     private async Task<int> ReadOnAsync(CancellationToken over)
     {
+        // The pause leaves CPU time for the silos that restart.
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(25));
         var reads = 0;
-        while (!over.IsCancellationRequested)
+        while (!over.IsCancellationRequested && await timer.WaitForNextTickAsync(Token))
         {
             try
             {

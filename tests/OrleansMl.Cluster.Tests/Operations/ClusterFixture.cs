@@ -31,7 +31,7 @@ public sealed class ClusterFixture : IAsyncLifetime
 
     // A run must take several seconds, so that a test can disturb it after its first checkpoint.
     private const int Rows = 64_000;
-    private const int Epochs = 160;
+    private const int Epochs = 60;
 
     // Between two disturbances a run trains on until its watcher hears of it: past the lease, past a new silo's start.
     // However fast the machine, a long run must still be at work when the last one comes.

@@ -14,6 +14,12 @@ public sealed class LostDatabaseTests(ClusterFixture cluster, ITestOutputHelper 
         var cancellationToken = TestContext.Current.CancellationToken;
         string[] silos = ["silo-1", "silo-2", "silo-3"];
         var processes = silos.Select(cluster.Script.ProcessId).ToList();
+        await using var predictions = CallStream.Predict(
+            cluster.Client,
+            cluster.UndisturbedVersion
+        );
+        await predictions.Warm.WaitAsync(cancellationToken);
+
         var run = await cluster.SubmitAsync("database-away");
         var queued = new List<TrainingRunId>();
         for (var i = 0; i < 2; i++)
@@ -21,12 +27,6 @@ public sealed class LostDatabaseTests(ClusterFixture cluster, ITestOutputHelper 
         await cluster.WatchAsync(run, snapshot =>
             snapshot.Phase == TrainingRunPhase.Running && snapshot.Checkpoints.Count > 0
         );
-        await using var predictions = CallStream.Predict(
-            cluster.Client,
-            cluster.UndisturbedVersion
-        );
-
-        await predictions.Warm.WaitAsync(cancellationToken);
 
         await cluster.Script.RunAsync("database", "stop");
         var back = Task.Delay(Absence, TimeProvider.System, cancellationToken);

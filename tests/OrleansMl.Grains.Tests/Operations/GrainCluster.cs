@@ -115,7 +115,7 @@ internal sealed partial class GrainCluster : IAsyncDisposable
                 configure?.Invoke(silo.Services);
             }
         );
-        _cluster = builder.Build();
+        _cluster = new InProcessTestCluster(builder.Options, new InMemoryPorts());
     }
 
     public List<string> Names { get; } = [];
