@@ -293,24 +293,6 @@ def test_rows_have_the_features_that_were_served(silo):
     assert loop.cycle(draw(300, 2, shift=2)).champion > status.champion
 
 
-def test_an_erased_person_returns_neither_as_a_row_nor_in_an_update(start_silo):
-    def with_persons(rows):
-        return rows.assign(person=[f"person-{row % 10}@example.com" for row in range(len(rows))])
-
-    loop = Loop(start_silo(), with_persons(draw(500, 0)), keep="person")
-    old = loop.cycle(with_persons(draw(200, 1))).champion
-    predicted = loop.predict(with_persons(draw(200, 2)))
-
-    loop.client.erase("person", "person-3@example.com")
-    counts = loop.report(predicted)
-    status = loop.cycle()
-
-    assert (counts["joined"], counts["unknown"], status.rows, status.unknown_outcomes) == (180, 20, 360, 20)
-    assert "person-3@example.com" not in set(loop.client.export_dataset(status.dataset).person)
-    parents = [loop.get(f"/versions/{version}")["lineage"].get("parent") for version in (old + 1, status.champion)]
-    assert parents == [None, f"{loop.name}@{old + 1}"]
-
-
 def test_a_model_that_a_user_trains_again_has_each_case_once(silo):
     rows = draw(1_000, 0, has_classes=True).assign(case=range(1_000))
     loop = Loop(silo, rows[:500], label_type="category", key="case")

@@ -1,4 +1,7 @@
-"""An erasure's receipt is true. OML_TEST_SEED chooses the first world, and OML_TEST_SEEDS how many."""
+"""An erasure's receipt is true, and each kind of model forgets the person.
+
+The tests share a silo, so each erases values of its own. OML_TEST_SEED chooses the first world, and OML_TEST_SEEDS how many.
+"""
 
 import json
 import os
@@ -10,11 +13,20 @@ from contextlib import closing
 import pandas as pd
 import pytest
 import stored_predictions
+import test_forecast_comparisons as forecasts
 from erasure_cluster import forms
 from erasure_planting import call
 from erasure_world import FEATURES, NEVER, World
 from learner_cases import SETTINGS
 from silos import Silo
+from soak_appends import Dataset
+from test_continuous_training import Loop, draw
+from test_forecasts import sales
+from test_loop_replacements import check_the_return_of_the_first_version
+from test_recommendation_updates import launch
+from test_recommender_training import DAY, END, SHOP, Shop
+from topic_loop import TopicLoop
+from waiting import eventually
 
 import orleansml
 
@@ -208,3 +220,90 @@ def test_one_receipt_proves_a_request_however_often_it_is_applied(silo):
     assert any(note.startswith("Declared unrelated: dataset once.products@1") for note in final["outOfReach"])
     assert client.export_dataset("once.customers").to_numpy().tolist() == [ids[::-1]]
     assert client.append_dataset("once.products", products).rows == 4
+
+
+def test_an_erased_value_leaves_the_counts_of_every_appended_version(silo: Silo) -> None:
+    dataset = Dataset(silo, "erased", "keys", rows=200)
+    for _ in range(17):
+        dataset.append()
+
+    def count_stores(version: int) -> dict[tuple[str, str], int]:
+        splits = dataset.manifest(version)["statistics"]
+        return {(s["split"], each["value"]): each["count"] for s in splits for each in s["columns"][0]["values"]}
+
+    before = {version: count_stores(version) for version in range(1, 19)}
+    _, erased = next(iter(before[1]))
+    assert orleansml.Client(silo.url, silo.key).erase("store", erased, match="columns").complete
+
+    for version, counts in before.items():
+        assert count_stores(version) == {key: count for key, count in counts.items() if key[1] != erased}
+
+
+def test_an_erased_person_returns_neither_as_a_row_nor_in_an_update(silo):
+    def with_persons(rows):
+        return rows.assign(person=[f"member-{row % 10}@example.com" for row in range(len(rows))])
+
+    loop = Loop(silo, with_persons(draw(500, 0)), keep="person")
+    old = loop.cycle(with_persons(draw(200, 1))).champion
+    predicted = loop.predict(with_persons(draw(200, 2)))
+
+    loop.client.erase("person", "member-3@example.com")
+    counts = loop.report(predicted)
+    status = loop.cycle()
+
+    assert (counts["joined"], counts["unknown"], status.rows, status.unknown_outcomes) == (180, 20, 360, 20)
+    assert "member-3@example.com" not in set(loop.client.export_dataset(status.dataset).person)
+    parents = [loop.get(f"/versions/{version}")["lineage"].get("parent") for version in (old + 1, status.champion)]
+    assert parents == [None, f"{loop.name}@{old + 1}"]
+
+
+def test_a_first_version_that_an_erasure_affected_does_not_return(silo):
+    check_the_return_of_the_first_version(silo, is_erased=True)
+
+
+def test_an_erasure_reaches_the_saved_events_and_leads_to_a_recount(silo):
+    loop = TopicLoop(silo, "loop-erasure")
+    loop.start()
+    loop.cycle([*launch("new"), {"user": "jane-doe", "item": "only-hers"}])
+
+    loop.client.erase("user", "jane-doe")
+    assert "next cycle will update" in loop.client.get_retraining(loop.name).summary
+    recounted = loop.cycle()
+
+    assert recounted.champion == 3, recounted.summary
+    assert "from scratch" in recounted.summary
+    assert "jane-doe" not in set(loop.client.export_dataset(loop.name).user)
+    request = {"history": [], "top": 1_000}
+    eventually(lambda: "only-hers" not in str(loop.silo.http("POST", f"/api/v1/models/{loop.name}/recommend", request)))
+    assert "no new events" in loop.cycle().summary
+    loop.cycle(launch("later"))
+    assert loop.cycle(launch("last")).champion == 5
+
+
+def test_an_erased_user_is_unknown_and_leaves_no_count_behind(silo):
+    rows = SHOP.replace({"u7": "leaver7", "u8": "leaver8"})
+    shop = Shop(silo, "leavers", rows[rows.time < END - DAY])
+    shop.update(rows[rows.time >= END - DAY])
+    without = Shop(silo, "without", rows[rows.user != "leaver7"])
+
+    shop.client.erase("user", "leaver7")
+    assert shop.scores(user="leaver7") == shop.scores(user="nobody")
+
+    shop.train(dataset="leavers@2", start_from="leavers@1", rows="new")
+    assert "earlier rows were removed" in shop.notes
+    assert shop.scores(user="u1", top=180) == without.scores(user="u1", top=180)
+
+    receipt = shop.client.erase("user", "leaver8", retrain=True)
+    assert receipt.models.replacement.notna().any(), receipt
+    again = Shop(silo, "neither", rows[~rows.user.isin(["leaver7", "leaver8"])])
+    assert shop.scores("latest", user="u1", top=180) == again.scores(user="u1", top=180)
+
+
+def test_an_erasure_replaces_a_forecasts_champion_without_test_rows(silo):
+    client = orleansml.Client(silo.url, silo.key)
+    rows = sales(120).replace({"Rome": "Erased-Store"})
+    forecasts.start(silo, client, "erased-store", rows, **forecasts.STORES, methods=["theta"])
+
+    silo.oml("erasure", "create", "--column", "store", "Erased-Store", "--retrain", "--delete-models")
+
+    assert client.get_model("erased-store@champion").version == 2

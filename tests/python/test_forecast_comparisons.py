@@ -211,15 +211,6 @@ def test_a_bundle_reads_its_history_from_the_dataset_of_its_import(silo, client,
     assert evaluate(client, "arrived@1", "arrived")["slices"][0]["rows"] == 21
 
 
-def test_an_erasure_replaces_a_champion_without_test_rows(silo, client):
-    rows = sales(120).replace({"Rome": "Erased-Store"})
-    start(silo, client, "erased-store", rows, **STORES, methods=["theta"])
-
-    silo.oml("erasure", "create", "--column", "store", "Erased-Store", "--retrain", "--delete-models")
-
-    assert client.get_model("erased-store@champion").version == 2
-
-
 def test_a_longer_history_is_no_breaking_change_but_a_shorter_horizon_is(silo, client):
     rows = sales(462).query("store == 'Oslo'")
     client.import_dataset("grown", rows[:455])

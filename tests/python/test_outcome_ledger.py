@@ -71,25 +71,25 @@ class Shop:
         wait_for(f"{count} more cases", lambda: len(self.ledger) >= wanted)
 
 
-@pytest.fixture
-def cluster(tmp_path):
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
     if subprocess.run([ROOT / "scripts/postgres", "installed"], check=False).returncode:
         pytest.skip("PostgreSQL is not installed")
     with ExitStack() as cleanup:
-        yield Cluster(ROOT, tmp_path, 3, cleanup, {"Membership:ProbeTimeoutSeconds": "4"})
+        yield Cluster(ROOT, tmp_path_factory.mktemp("silos"), 3, cleanup, {"Membership:ProbeTimeoutSeconds": "4"})
 
 
-def train(cluster, generator):
+def train(cluster, generator, model):
     client = orleansml.Client(",".join(cluster.urls), cluster.key)
-    client.import_dataset(MODEL, pd.DataFrame([draw(generator) for _ in range(1_000)], columns=["x", "y"]))
+    client.import_dataset(model, pd.DataFrame([draw(generator) for _ in range(1_000)], columns=["x", "y"]))
     features = {"input_features": [{"name": "x", "type": "number"}], "output_features": [{"name": "y", "type": "category"}]}
-    client.train({"model": MODEL, "dataset": MODEL, "model_type": "trees"} | features, progress=False)
+    client.train({"model": model, "dataset": model, "model_type": "trees"} | features, progress=False)
     return client
 
 
 def test_the_rows_equal_the_ledger(cluster, tmp_path):
     generator = random.Random(127)
-    client = train(cluster, generator)
+    client = train(cluster, generator, MODEL)
     operator = Api(cluster.urls, cluster.key, tmp_path / "operator.log", [])
     loop = Loop(operator, MODEL, {"key": "case", "keep": ["person"], "waitSeconds": WAIT_SECONDS, "defaultOutcome": "no"})
     key = operator.post("keys", {"name": "shop", "roles": ["backend"]})["secret"]
@@ -129,10 +129,11 @@ def test_the_rows_equal_the_ledger(cluster, tmp_path):
 
 
 def test_with_explicit_durability_a_prediction_fails_while_the_database_is_down(cluster, tmp_path):
-    train(cluster, random.Random(1))
+    model = "durable-returns"
+    train(cluster, random.Random(1), model)
     operator = Api(cluster.urls, cluster.key, tmp_path / "operator.log", [])
-    Loop(operator, MODEL, {"durable": True})
-    path, body = f"models/{MODEL}/predict", {"instances": [{"x": 1.0}]}
+    Loop(operator, model, {"durable": True})
+    path, body = f"models/{model}/predict", {"instances": [{"x": 1.0}]}
     for _ in cluster.urls:
         operator.post(path, body)
 

@@ -101,25 +101,6 @@ def test_a_rollback_suspends_the_updates_until_it_is_accepted(silo):
     assert loop.cycle(launch("later")).champion == 4
 
 
-def test_an_erasure_reaches_the_saved_events_and_leads_to_a_recount(start_silo):
-    loop = TopicLoop(start_silo(), "loop-erasure")
-    loop.start()
-    loop.cycle([*launch("new"), {"user": "jane-doe", "item": "only-hers"}])
-
-    loop.client.erase("user", "jane-doe")
-    assert "next cycle will update" in loop.client.get_retraining(loop.name).summary
-    recounted = loop.cycle()
-
-    assert recounted.champion == 3, recounted.summary
-    assert "from scratch" in recounted.summary
-    assert "jane-doe" not in set(loop.client.export_dataset(loop.name).user)
-    request = {"history": [], "top": 1_000}
-    eventually(lambda: "only-hers" not in str(loop.silo.http("POST", f"/api/v1/models/{loop.name}/recommend", request)))
-    assert "no new events" in loop.cycle().summary
-    loop.cycle(launch("later"))
-    assert loop.cycle(launch("last")).champion == 5
-
-
 def test_a_recount_replaces_the_champion_although_it_holds_out_what_the_champion_has_learned(silo):
     loop = TopicLoop(silo, "loop-doubled", users=60)
     loop.start()

@@ -294,25 +294,6 @@ def test_a_user_with_a_long_history_is_scored_in_bounded_memory(start_silo, tmp_
     assert lists.predicted_item.notna().all()
 
 
-def test_an_erased_user_is_unknown_and_leaves_no_count_behind(start_silo):
-    silo = start_silo()
-    shop = Shop(silo, "erased", SHOP[SHOP.time < END - DAY])
-    shop.update(SHOP[SHOP.time >= END - DAY])
-    without = Shop(silo, "without", SHOP[SHOP.user != "u7"])
-
-    shop.client.erase("user", "u7")
-    assert shop.scores(user="u7") == shop.scores(user="nobody")
-
-    shop.train(dataset="erased@2", start_from="erased@1", rows="new")
-    assert "earlier rows were removed" in shop.notes
-    assert shop.scores(user="u1", top=180) == without.scores(user="u1", top=180)
-
-    receipt = shop.client.erase("user", "u8", retrain=True)
-    assert receipt.models.replacement.notna().any(), receipt
-    again = Shop(silo, "neither", SHOP[~SHOP.user.isin(["u7", "u8"])])
-    assert shop.scores("latest", user="u1", top=180) == again.scores(user="u1", top=180)
-
-
 def test_a_prediction_takes_the_user_as_a_column(silo, shop):
     _, response = silo.http("POST", "/api/v1/models/plain-shop/predict", {"instances": [{"user": "u1"}]})
 

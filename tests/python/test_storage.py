@@ -1,6 +1,5 @@
 """Usage, quotas and garbage collection agree with each other and with the disk."""
 
-from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
@@ -65,21 +64,3 @@ def test_a_table_with_thousands_of_long_ids_imports_and_returns_all_their_counts
         for column in split["columns"][:2]:
             assert not column["valuesTruncated"]
             assert sum(value["count"] for value in column["values"]) == split["rows"]
-
-
-def test_an_erased_value_leaves_the_counts_of_every_appended_version(start_silo: Callable[..., Silo]) -> None:
-    silo = start_silo({})
-    dataset = Dataset(silo, "erased", "keys", rows=200)
-    for _ in range(17):
-        dataset.append()
-
-    def count_stores(version: int) -> dict[tuple[str, str], int]:
-        splits = dataset.manifest(version)["statistics"]
-        return {(s["split"], each["value"]): each["count"] for s in splits for each in s["columns"][0]["values"]}
-
-    before = {version: count_stores(version) for version in range(1, 19)}
-    _, erased = next(iter(before[1]))
-    assert orleansml.Client(silo.url, silo.key).erase("store", erased, match="columns").complete
-
-    for version, counts in before.items():
-        assert count_stores(version) == {key: count for key, count in counts.items() if key[1] != erased}
