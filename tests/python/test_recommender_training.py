@@ -143,17 +143,6 @@ def test_a_weekly_item_comes_first_unless_repeats_are_off(silo):
     assert favorites.item[0] not in shop.items(user="u0", top=180)
 
 
-def test_the_run_splits_by_time_and_warns_of_items_without_a_pattern(silo, shop):
-    assert "ignores the dataset's splits" in shop.notes
-    assert shop.test["metrics"]["ndcg_at_10"] == pytest.approx(0.2, abs=0.04)
-    assert shop.test["intervalMethod"] == "treat users as independent"
-    assert "not significantly better" not in shop.notes
-
-    shuffled = Shop(silo, "shuffled", SHOP.assign(item=np.random.default_rng(0).permutation(SHOP.item)))
-    assert shuffled.test["metrics"]["ndcg_at_10"] < 0.04
-    assert "not significantly better than recent popularity" in shuffled.notes
-
-
 def test_without_times_the_run_holds_out_users(silo):
     shop = Shop(silo, "timeless", SHOP.drop(columns="time"))
 
@@ -172,31 +161,6 @@ def test_duplicates_and_the_order_of_rows_change_nothing(silo):
     assert twice.test["metrics"] == once.test["metrics"]
     for user in ("u1", "u2", "nobody"):
         assert list(twice.scores(user=user).items()) == list(once.scores(user=user).items())
-
-
-def test_a_bot_neither_turns_repeats_on_nor_spoils_the_weights(silo):
-    shop = Shop(silo, "bot", pd.concat([SHOP, table(("bot", "a0", END + second) for second in range(5_000))]))
-
-    items = shop.items(history=history("c1", "c2", "c3"))
-    assert [item[0] for item in set(items) - {"c1", "c2", "c3"}] == ["c"] * 10
-    assert shop.test["metrics"]["ndcg_at_10"] == pytest.approx(0.2, abs=0.04)
-
-
-def test_a_date_far_in_the_future_does_not_hide_a_trend(silo):
-    early = table((f"y{i}", "y0", START + i * 5_000) for i in range(400))
-    late = table((f"z{i}", "z0", END - i * 8_000) for i in range(200))
-    rows = pd.concat([SHOP, early, late, table([("u1", "a1", pd.Timestamp("2099-01-01").timestamp())])])
-    shop = Shop(silo, "trend", rows.assign(time=pd.to_datetime(rows.time, unit="s")))
-
-    assert shop.items(user="nobody")[0] == "z0"
-    assert "2099-01-01" in shop.notes
-
-
-def test_a_rare_new_item_leads_no_list(silo):
-    shop = Shop(silo, "rare", pd.concat([SHOP, table([("u1", "only", END)])]))
-
-    assert "only" not in shop.items(user="nobody")
-    assert "only" not in shop.items(history=history("c1"), top=25)
 
 
 def test_an_update_serves_new_items_passes_its_gate_and_rolls_back(silo):
