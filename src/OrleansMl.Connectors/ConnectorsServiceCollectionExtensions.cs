@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Connectors.Sql;
 using OrleansMl.Connectors.Tables;
 using OrleansMl.Core.Connections;
-using OrleansMl.Core.Scoring;
 
 namespace OrleansMl.Connectors;
 

@@ -12,7 +12,6 @@ using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Scoring;
 using OrleansMl.Data.Buckets;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Datasets.DryRuns;

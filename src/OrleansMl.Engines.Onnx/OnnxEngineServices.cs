@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Explanations.Scores;
 using OrleansMl.Core.Graphs.Running;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Engines.Onnx.Serving;
 using OrleansMl.Engines.Onnx.Serving.Acceleration;

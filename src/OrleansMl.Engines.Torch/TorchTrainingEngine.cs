@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;

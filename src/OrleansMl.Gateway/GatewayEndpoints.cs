@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Gateway.Bundles;
+using OrleansMl.Gateway.Comparisons;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Erasure;

@@ -8,12 +8,14 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
+using OrleansMl.Gateway.Comparisons;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Events;
+using OrleansMl.Gateway.Flows;
 using OrleansMl.Gateway.History;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Maintenance;
-using OrleansMl.Gateway.Models;
+using OrleansMl.Gateway.ModelImport;
 using OrleansMl.Gateway.Modules;
 using OrleansMl.Gateway.OpenApi;
 using OrleansMl.Gateway.Operations;
@@ -30,7 +32,6 @@ using OrleansMl.Services.Bundles;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Connections;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.History;
 using OrleansMl.Services.Limits;
@@ -41,6 +42,7 @@ using OrleansMl.Services.Projects;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Security;
 using OrleansMl.Services.Training;
+using OrleansMl.Services.Training.Data;
 
 namespace OrleansMl.Gateway;
 
@@ -134,7 +136,10 @@ public static class GatewayServiceCollectionExtensions
     }
 
     /// <summary>Adds the ASP.NET Core services of the gateway's routes. They change CORS, gRPC, JSON and OpenAPI for the whole container.</summary>
-    public static IServiceCollection AddGatewayHttp(this IServiceCollection services, SiloModules modules)
+    public static IServiceCollection AddGatewayHttp(
+        this IServiceCollection services,
+        SiloModules modules
+    )
     {
         services.AddCors();
         services.AddSingleton<DeferredRoutes>();

@@ -15,5 +15,11 @@ namespace OrleansMl.Hosting;
 internal static class ProductModules
 {
     public static SiloModules All { get; } =
-        SiloModules.Kernel.AddMlflow().AddLabeling().AddLearners().AddRetraining(BacktestWork.Register).AddCode(CodeSettings.Register).AddFederation(FederatedWorkerTasks.Register);
+        SiloModules
+            .Kernel.AddMlflow()
+            .AddLabeling()
+            .AddLearners()
+            .AddRetraining(BacktestWork.Register)
+            .AddCode(CodeSettings.Register)
+            .AddFederation(FederatedWorkerTasks.Register);
 }

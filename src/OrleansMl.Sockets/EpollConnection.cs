@@ -5,7 +5,7 @@ using System.Runtime.Versioning;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
-using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Sockets;
 

@@ -42,7 +42,7 @@ public sealed partial class TypeTests
 
     [Theory]
     [InlineData("OrleansMl.Storage", "System.IO.File")]
-    [InlineData("OrleansMl.Services", "OrleansMl.Updates.Safetensors.SafetensorsSource")]
+    [InlineData("OrleansMl.Federated", "OrleansMl.Updates.Safetensors.SafetensorsSource")]
     [InlineData("OrleansMl.Client", "System.Net.Http.HttpClient")]
     [InlineData("OrleansMl.Hosting", "System.Diagnostics.Process")]
     public void The_IO_check_detects_a_violation(string project, string type) =>

@@ -29,14 +29,44 @@ public static class FederatedModule
     private const int ConcurrentSimulations = 16;
 
     /// <param name="addWorkerTasks">Adds the task types that package models and train simulated devices. They run a worker process, which only the host can start.</param>
-    public static SiloModules AddFederation(this SiloModules modules, Action<IServiceCollection> addWorkerTasks) =>
-        modules.Add<FederatedJobGrain>(module => module.Assembly<RoundOffer>().Options<FederatedOptions>(FederatedOptions.Section, after: TrainingPoolOptions.Section).Services(services => services.AddFederatedStores()).Services(JobServices.Add).Services(FederatedEndpoints.Add).Services(AddDevices).Services(addWorkerTasks).Work<SimulationWork>(SimulationTask.Kind, HandOutDevices).HttpServices(AddStartupFilters).Routes(MapRoutes, after: LineageEndpoints.Map).DeferredRoutes(GrpcEndpoints.IsGrpc, DeviceGrpcService.MapService).DeletionRule<FederatedJobRule>().Usages<FederatedJobUsages>().ModelAttachment<ModelDevices>().ModelEffects<DeviceEffects>());
+    public static SiloModules AddFederation(
+        this SiloModules modules,
+        Action<IServiceCollection> addWorkerTasks
+    ) =>
+        modules.Add<FederatedJobGrain>(module =>
+            module
+                .Assembly<RoundOffer>()
+                .Options<FederatedOptions>(
+                    FederatedOptions.Section,
+                    after: TrainingPoolOptions.Section
+                )
+                .Services(services => services.AddFederatedStores())
+                .Services(JobServices.Add)
+                .Services(FederatedEndpoints.Add)
+                .Services(AddDevices)
+                .Services(addWorkerTasks)
+                .Work<SimulationWork>(SimulationTask.Kind, HandOutDevices)
+                .HttpServices(AddStartupFilters)
+                .Routes(MapRoutes, after: LineageEndpoints.Map)
+                .DeferredRoutes(GrpcEndpoints.IsGrpc, DeviceGrpcService.MapService)
+                .DeletionRule<FederatedJobRule>()
+                .Usages<FederatedJobUsages>()
+                .ModelAttachment<ModelDevices>()
+                .ModelEffects<DeviceEffects>()
+        );
 
     private static void AddDevices(IServiceCollection services) =>
-        services.AddSingleton<PackageStarts>().AddSingleton<IDevicePackages, DevicePackages>().AddSingleton<LocalSimulationSlots>().AddSingleton<SimulationAccelerator>().AddHostedService<ForgottenDeviceRetention>();
+        services
+            .AddSingleton<PackageStarts>()
+            .AddSingleton<IDevicePackages, DevicePackages>()
+            .AddSingleton<LocalSimulationSlots>()
+            .AddSingleton<SimulationAccelerator>()
+            .AddHostedService<ForgottenDeviceRetention>();
 
     private static void AddStartupFilters(IServiceCollection services) =>
-        services.AddAlias<IStartupFilter, DeviceRecognition>().AddSingleton<IStartupFilter, DeviceOrigins>();
+        services
+            .AddAlias<IStartupFilter, DeviceRecognition>()
+            .AddSingleton<IStartupFilter, DeviceOrigins>();
 
     private static void MapRoutes(IEndpointRouteBuilder routes)
     {

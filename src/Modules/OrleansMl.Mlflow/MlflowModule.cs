@@ -14,11 +14,21 @@ namespace OrleansMl.Mlflow;
 public static class MlflowModule
 {
     public static SiloModules AddMlflow(this SiloModules modules) =>
-        modules.Add<MlflowModels>(module => module.Services(AddStores).Services(AddNames).DeferredRoutes(MlflowEndpoints.IsForMlflow, MlflowEndpoints.Map));
+        modules.Add<MlflowModels>(module =>
+            module
+                .Services(AddStores)
+                .Services(AddNames)
+                .DeferredRoutes(MlflowEndpoints.IsForMlflow, MlflowEndpoints.Map)
+        );
 
     internal static void AddStores(IServiceCollection services) =>
-        services.AddSingleton<IRegistryStore, SqlRegistryStore>().AddSingleton<ILoggedModelStore, SqlLoggedModelStore>().AddSingleton<ITrackingPurgeListener, ArtifactPurge>();
+        services
+            .AddSingleton<IRegistryStore, SqlRegistryStore>()
+            .AddSingleton<ILoggedModelStore, SqlLoggedModelStore>()
+            .AddSingleton<ITrackingPurgeListener, ArtifactPurge>();
 
     internal static void AddNames(IServiceCollection services) =>
-        services.AddSingleton<IModelRegistry, MlflowModels>().AddSingleton<IErrorExplainer, RegistryNameHints>();
+        services
+            .AddSingleton<IModelRegistry, MlflowModels>()
+            .AddSingleton<IErrorExplainer, RegistryNameHints>();
 }

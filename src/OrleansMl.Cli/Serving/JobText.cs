@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Work;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Schedules;
-using OrleansMl.Core.Scoring;
+using OrleansMl.Core.Connections;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Serving;

@@ -7,7 +7,6 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Scoring;
 
 namespace OrleansMl.Connectors.Tables;
 

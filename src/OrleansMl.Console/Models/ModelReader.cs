@@ -12,7 +12,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Serving.Statistics;
-using OrleansMl.Gateway.Models;
+using OrleansMl.Gateway.Comparisons;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Comparisons;
@@ -129,7 +129,7 @@ internal sealed class ModelReader(
         ModelSnapshot model,
         CancellationToken cancellationToken
     ) =>
-        ModelRoutes.NumberOf(model, "") is var version && model.IsServable(version)
+        VersionReferences.NumberOf(model, "") is var version && model.IsServable(version)
             ? await grains
                 .GetGrain<IModelGrain>(model.Name)
                 .GetVersionAsync(version, cancellationToken)

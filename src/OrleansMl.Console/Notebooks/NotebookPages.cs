@@ -5,7 +5,7 @@ using OrleansMl.Console.Layout;
 using OrleansMl.Console.Work;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Gateway.Models;
+using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Notebooks;

@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Incidents;
-using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Core.Browsing;

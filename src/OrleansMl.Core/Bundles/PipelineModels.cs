@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Pipelines;
 using YamlDotNet.RepresentationModel;
 

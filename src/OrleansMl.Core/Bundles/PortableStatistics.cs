@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Bundles;
 

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons.Rows;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Versions;
 
 namespace OrleansMl.Core.Comparisons;
 

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Training.Versions;
 
 namespace OrleansMl.Core.Comparisons;
 

@@ -5,6 +5,7 @@ using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks;
+using OrleansMl.Core.Training.Versions;
 
 namespace OrleansMl.Core.Comparisons;
 

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
 using OrleansMl.Core.Datasets.Counting;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Datasets;
 

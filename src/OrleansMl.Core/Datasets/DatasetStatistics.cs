@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Arrays;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Datasets;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Explanations.Scores;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 
 namespace OrleansMl.Core.Explanations;
 

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 
 namespace OrleansMl.Core.Features;
 

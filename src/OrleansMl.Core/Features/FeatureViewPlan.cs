@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features.Corrections;
 

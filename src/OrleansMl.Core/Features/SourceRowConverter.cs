@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Features.Corrections;
 
 namespace OrleansMl.Core.Features;

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Security;
 

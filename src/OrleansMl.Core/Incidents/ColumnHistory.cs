@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using OrleansMl.Core.Datasets.Profiles;
 using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Incidents;

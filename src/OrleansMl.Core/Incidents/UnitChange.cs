@@ -1,3 +1,4 @@
+using OrleansMl.Core.Datasets.Profiles;
 using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Incidents;

@@ -1,7 +1,7 @@
 using System.Numerics.Tensors;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Updates.Tokenizers;
 

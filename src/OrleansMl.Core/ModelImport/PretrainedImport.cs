@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;

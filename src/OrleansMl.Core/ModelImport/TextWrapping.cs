@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Serving;
 using OrleansMl.Updates.Tokenizers;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 

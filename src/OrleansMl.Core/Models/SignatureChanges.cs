@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Models;
 

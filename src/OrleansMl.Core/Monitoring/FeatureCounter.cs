@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
-using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Monitoring;
 

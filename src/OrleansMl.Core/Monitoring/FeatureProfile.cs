@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Profiles;
 using OrleansMl.Core.Incidents;
 using static System.FormattableString;
 

@@ -13,6 +13,7 @@ using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Monitoring.Descriptors;
 using OrleansMl.Core.Monitoring.Distance;
 using OrleansMl.Core.Monitoring.Inputs;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Tasks;
 

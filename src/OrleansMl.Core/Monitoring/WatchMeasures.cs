@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Monitoring;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Outcomes.Tables;
+using OrleansMl.Core.Training.Versions;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Outcomes;

@@ -3,12 +3,12 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Retraining;
-using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Tasks.Classification;
+using OrleansMl.Core.Training.Versions;
 
 namespace OrleansMl.Core.Outcomes;
 

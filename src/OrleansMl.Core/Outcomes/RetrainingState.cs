@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Outcomes.Delays;
 using OrleansMl.Core.Outcomes.Leaks;
 using OrleansMl.Core.Outcomes.Races;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Numerics;
-using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Core.Quantization;
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Connections;
 
 namespace OrleansMl.Core.Scoring;
 

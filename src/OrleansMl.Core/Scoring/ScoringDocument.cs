@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;

@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Updates.Numbers;

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Tensors;
 

@@ -5,7 +5,6 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Tensors;

@@ -1,6 +1,6 @@
 using System.Numerics.Tensors;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Incidents;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 

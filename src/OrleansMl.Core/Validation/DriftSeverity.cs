@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Profiles;
 using OrleansMl.Core.Incidents;
 
 namespace OrleansMl.Core.Validation;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Profiles;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Incidents;
 
 namespace OrleansMl.Core.Validation;
 

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Incidents;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 

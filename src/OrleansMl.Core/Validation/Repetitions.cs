@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Incidents;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Features;
 
 namespace OrleansMl.Core.Validation;
 

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Watching;
-using OrleansMl.Core.Incidents;
-using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 

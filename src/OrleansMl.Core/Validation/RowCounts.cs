@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Features;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Updates.Numbers;

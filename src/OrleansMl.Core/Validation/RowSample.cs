@@ -1,5 +1,5 @@
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Incidents;
+using OrleansMl.Core.Datasets.Profiles;
 
 namespace OrleansMl.Core.Validation;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Incidents;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Validation;

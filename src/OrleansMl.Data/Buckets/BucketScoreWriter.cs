@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Connections;
 using OrleansMl.Core.Connections.Buckets;
 using OrleansMl.Core.Datasets.Export;
-using OrleansMl.Core.Scoring;
 
 namespace OrleansMl.Data.Buckets;
 

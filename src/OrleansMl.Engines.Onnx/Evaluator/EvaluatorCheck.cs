@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving.Pipelines;
 
 namespace OrleansMl.Engines.Onnx.Evaluator;

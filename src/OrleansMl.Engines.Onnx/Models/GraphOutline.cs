@@ -1,6 +1,6 @@
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.OnnxFiles;
-using OrleansMl.Core.Serving;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Engines.Onnx.Models;

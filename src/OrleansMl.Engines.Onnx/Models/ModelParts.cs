@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.OnnxFiles;
-using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Engines.Onnx.Models;
 

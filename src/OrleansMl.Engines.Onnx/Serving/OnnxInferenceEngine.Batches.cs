@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving.Importing;
 using OrleansMl.Engines.Onnx.Batches;
 

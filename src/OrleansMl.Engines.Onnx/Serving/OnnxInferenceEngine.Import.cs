@@ -1,6 +1,7 @@
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Importing;

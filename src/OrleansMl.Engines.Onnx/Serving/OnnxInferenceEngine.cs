@@ -5,6 +5,7 @@ using Microsoft.ML.OnnxRuntime.Tensors;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Operations;

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Engines.Torch.Acceleration;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
-using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
+using OrleansMl.Core.Work;
 using TorchSharp;
 using static TorchSharp.torch.nn.functional;
 

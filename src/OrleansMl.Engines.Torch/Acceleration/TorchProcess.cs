@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Engines.Torch.Acceleration;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Training;
+using OrleansMl.Core.Work;
 using OrleansMl.Platform;
 using TorchSharp;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Datasets;

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Jobs.Scoring;
 using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;

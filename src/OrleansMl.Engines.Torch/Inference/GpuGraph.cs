@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Acceleration;

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs.Checks;
 using OrleansMl.Engines.Torch.Acceleration;

@@ -1,8 +1,8 @@
 using System.Runtime.ExceptionServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs.Scoring;
 using OrleansMl.Engines.Torch.Acceleration;

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Engines.Torch.Acceleration;

@@ -1,5 +1,5 @@
-using OrleansMl.Core.Explanations;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Diagnostics;
 using OrleansMl.Engines.Torch.Datasets;
 using TorchSharp;
 

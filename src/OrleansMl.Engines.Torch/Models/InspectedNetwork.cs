@@ -1,6 +1,6 @@
-using OrleansMl.Core.Explanations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Core.Training.Diagnostics;
 using OrleansMl.Engines.Torch.Datasets;
 using TorchSharp;
 

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Serving;

@@ -6,7 +6,7 @@ using Microsoft.Net.Http.Headers;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Datasets;
-using OrleansMl.Gateway.Models;
+using OrleansMl.Gateway.ModelImport;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 

@@ -9,15 +9,14 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Reports;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Bundles;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Bundles;
 
@@ -92,7 +91,7 @@ internal sealed class BundleExport(
         var grain = context.Grain<IModelGrain>(reference.Model);
         var model = await grain.GetAsync(Aborted)
             ?? throw new NotFoundException($"Model '{reference.Model}' was not found.");
-        var id = ModelRoutes.Resolve(model, reference.Reference);
+        var id = VersionReferences.Resolve(model, reference.Reference);
         return await grain.GetVersionAsync(id.Version, Aborted)
             ?? throw new NotFoundException($"Model version {id} was not found.");
     }

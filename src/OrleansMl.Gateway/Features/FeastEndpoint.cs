@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -203,6 +204,6 @@ internal static class FeastEndpoint
             .RequestServices.GetRequiredService<IModelSource>()
             .FindAsync(name, context.RequestAborted)
             is { } model
-            ? ModelRoutes.Resolve(model, version ?? "")
+            ? VersionReferences.Resolve(model, version ?? "")
             : null;
 }

@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Effects;
 using OrleansMl.Core.Effects;
+using OrleansMl.Core.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Models;
 
@@ -40,7 +40,7 @@ internal static class EffectsEndpoint
             : null;
         var next = snapshot.NextVersion();
         var version =
-            reference == $"{next}" ? next : ModelRoutes.Resolve(snapshot, reference).Version;
+            reference == $"{next}" ? next : VersionReferences.Resolve(snapshot, reference).Version;
         return await context.PreviewAsync(new ModelChange(model, version, alias));
     }
 

@@ -10,8 +10,11 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Effects;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
+using OrleansMl.Gateway.Comparisons;
 using OrleansMl.Gateway.Datasets;
+using OrleansMl.Gateway.ModelImport;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Comparisons;
@@ -433,7 +436,7 @@ internal static class ModelEndpoints
     )
     {
         var snapshot = await FindAsync(model, context);
-        var version = ModelRoutes.Resolve(snapshot, reference).Version;
+        var version = VersionReferences.Resolve(snapshot, reference).Version;
         return await context
             .Grain<IModelGrain>(model)
             .GetVersionAsync(version, context.RequestAborted)

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Graphs.Running;
 using OrleansMl.Gateway.Datasets;
+using OrleansMl.Gateway.ModelImport;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 

@@ -22,14 +22,22 @@ internal sealed class ModuleBuilder
 
     public List<((string Section, Func<object> Create), string? After)> Sections { get; } = [];
 
-    public List<(Action<IEndpointRouteBuilder>, Action<IEndpointRouteBuilder>? After)> RouteGroups { get; } = [];
+    public List<(
+        Action<IEndpointRouteBuilder>,
+        Action<IEndpointRouteBuilder>? After
+    )> RouteGroups { get; } = [];
 
-    public List<(Func<HttpRequest, bool> IsNeeded, Action<IEndpointRouteBuilder> Map)> DeferredGroups { get; } = [];
+    public List<(
+        Func<HttpRequest, bool> IsNeeded,
+        Action<IEndpointRouteBuilder> Map
+    )> DeferredGroups { get; } = [];
 
     /// <summary>Adds the assembly of a type, if the module has a second one with grains or with types that travel between silos.</summary>
-    public ModuleBuilder Assembly<T>() => Services(services => OwnAssemblies.Add(services, typeof(T).Assembly));
+    public ModuleBuilder Assembly<T>() =>
+        Services(services => OwnAssemblies.Add(services, typeof(T).Assembly));
 
-    public ModuleBuilder Services(Action<IServiceCollection> register) => Services((services, _) => register(services));
+    public ModuleBuilder Services(Action<IServiceCollection> register) =>
+        Services((services, _) => register(services));
 
     /// <summary>Adds services that depend on the silo's roles.</summary>
     public ModuleBuilder Services(Action<IServiceCollection, IReadOnlyList<string>> register)
@@ -55,23 +63,34 @@ internal sealed class ModuleBuilder
     }
 
     /// <param name="after">The kernel's routes that these follow in the API reference; null for the end.</param>
-    public ModuleBuilder Routes(Action<IEndpointRouteBuilder> map, Action<IEndpointRouteBuilder>? after = null)
+    public ModuleBuilder Routes(
+        Action<IEndpointRouteBuilder> map,
+        Action<IEndpointRouteBuilder>? after = null
+    )
     {
         RouteGroups.Add((map, after));
         return this;
     }
 
     /// <summary>Adds routes that are mapped when a request first needs them, which shortens the startup.</summary>
-    public ModuleBuilder DeferredRoutes(Func<HttpRequest, bool> isNeeded, Action<IEndpointRouteBuilder> map)
+    public ModuleBuilder DeferredRoutes(
+        Func<HttpRequest, bool> isNeeded,
+        Action<IEndpointRouteBuilder> map
+    )
     {
         DeferredGroups.Add((isNeeded, map));
         return this;
     }
 
     /// <summary>Adds a task type.</summary>
-    public ModuleBuilder Work<T>(string kind, Action<WorkKindRules, IReadOnlyList<string>>? configure = null)
+    public ModuleBuilder Work<T>(
+        string kind,
+        Action<WorkKindRules, IReadOnlyList<string>>? configure = null
+    )
         where T : class =>
-        Services((services, roles) => services.AddWork<T>(kind, rules => configure?.Invoke(rules, roles)));
+        Services(
+            (services, roles) => services.AddWork<T>(kind, rules => configure?.Invoke(rules, roles))
+        );
 
     public ModuleBuilder DeletionRule<T>()
         where T : DeletionRule => Services(services => services.AddSingleton<DeletionRule, T>());
@@ -80,14 +99,18 @@ internal sealed class ModuleBuilder
         where T : UsageSource => Services(services => services.AddSingleton<UsageSource, T>());
 
     public ModuleBuilder ModelAttachment<T>()
-        where T : ModelAttachment => Services(services => services.AddSingleton<ModelAttachment, T>());
+        where T : ModelAttachment =>
+        Services(services => services.AddSingleton<ModelAttachment, T>());
 
     public ModuleBuilder ModelEffects<T>()
-        where T : ModelEffectSource => Services(services => services.AddSingleton<ModelEffectSource, T>());
+        where T : ModelEffectSource =>
+        Services(services => services.AddSingleton<ModelEffectSource, T>());
 
     public ModuleBuilder Erasure<T>()
-        where T : class, IErasureStep => Services(services => services.AddTransient<IErasureStep, T>());
+        where T : class, IErasureStep =>
+        Services(services => services.AddTransient<IErasureStep, T>());
 
     public ModuleBuilder RowErasure<T>()
-        where T : class, IRowErasure => Services(services => services.AddTransient<IRowErasure, T>());
+        where T : class, IRowErasure =>
+        Services(services => services.AddTransient<IRowErasure, T>());
 }

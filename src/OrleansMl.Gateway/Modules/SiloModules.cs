@@ -22,8 +22,9 @@ public sealed class SiloModules
     }
 
     /// <summary>Returns the kernel's configuration sections together with those of the modules.</summary>
-    public IEnumerable<(string Section, Func<object> Create)> MergeSections(IEnumerable<(string Section, Func<object> Create)> kernel) =>
-        Merge(kernel, section => section.Section, _modules.SelectMany(module => module.Sections));
+    public IEnumerable<(string Section, Func<object> Create)> MergeSections(
+        IEnumerable<(string Section, Func<object> Create)> kernel
+    ) => Merge(kernel, section => section.Section, _modules.SelectMany(module => module.Sections));
 
     /// <summary>Returns these modules and another one.</summary>
     /// <typeparam name="TOwn">Any type of the module. The grains in its assembly count as OrleansMl's own.</typeparam>
@@ -40,8 +41,9 @@ public sealed class SiloModules
             register(services);
     }
 
-    internal IEnumerable<Action<IEndpointRouteBuilder>> MergeRoutes(IEnumerable<Action<IEndpointRouteBuilder>> kernel) =>
-        Merge(kernel, map => map, _modules.SelectMany(module => module.RouteGroups));
+    internal IEnumerable<Action<IEndpointRouteBuilder>> MergeRoutes(
+        IEnumerable<Action<IEndpointRouteBuilder>> kernel
+    ) => Merge(kernel, map => map, _modules.SelectMany(module => module.RouteGroups));
 
     internal void AddDeferredRoutes(DeferredRoutes routes)
     {
@@ -49,14 +51,23 @@ public sealed class SiloModules
             routes.Add(isNeeded, map);
     }
 
-    private static IEnumerable<T> Merge<T, TKey>(IEnumerable<T> kernel, Func<T, TKey> keyOf, IEnumerable<(T Item, TKey? After)> added)
+    private static IEnumerable<T> Merge<T, TKey>(
+        IEnumerable<T> kernel,
+        Func<T, TKey> keyOf,
+        IEnumerable<(T Item, TKey? After)> added
+    )
         where TKey : class
     {
         var following = added.ToLookup(each => each.After, each => each.Item);
         var items = kernel.ToList();
         if (following.Select(group => group.Key).OfType<TKey>().Except(items.Select(keyOf)).Any())
-            throw new ArgumentException("A module's 'after' must name routes or a section of the kernel.", nameof(added));
+            throw new ArgumentException(
+                "A module's 'after' must name routes or a section of the kernel.",
+                nameof(added)
+            );
 
-        return items.SelectMany(item => following[keyOf(item)].Prepend(item)).Concat(following[null]);
+        return items
+            .SelectMany(item => following[keyOf(item)].Prepend(item))
+            .Concat(following[null]);
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Batching;
 
 namespace OrleansMl.Gateway.Operations;

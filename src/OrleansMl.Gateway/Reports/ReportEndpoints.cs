@@ -6,11 +6,11 @@ using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Reports.Rendering;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Reports;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Reports;
 
@@ -106,7 +106,7 @@ internal static class ReportEndpoints
             .Grain<IModelGrain>(QueryReading.Name(model, "model"))
             .GetAsync(context.RequestAborted)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
-        var version = ModelRoutes.NumberOf(snapshot, reference);
+        var version = VersionReferences.NumberOf(snapshot, reference);
         return snapshot.IsServable(version)
             ? new ModelVersionId(model, version)
             : throw new NotFoundException(snapshot.ExplainNotServable(version));

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Services.Erasure.Datasets;
+using OrleansMl.Services.Datasets;
 
 namespace OrleansMl.Grains.Datasets;
 

@@ -12,6 +12,7 @@ using OrleansMl.Services.Features;
 using OrleansMl.Services.Features.Segments;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
+using OrleansMl.Services.Training.Data;
 using OrleansMl.Services.Work.Shards;
 using static System.FormattableString;
 

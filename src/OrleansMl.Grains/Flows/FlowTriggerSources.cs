@@ -46,7 +46,12 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, IEnumerable<ICycl
 
     /// <inheritdoc cref="ICycleSource.HasNewEventsAsync"/>
     public ValueTask<bool> HasNewEventsAsync(string model, CancellationToken cancellationToken) =>
-        cycles.ToAsyncEnumerable().AnyAsync(async (source, token) => await source.HasNewEventsAsync(model, token), cancellationToken);
+        cycles
+            .ToAsyncEnumerable()
+            .AnyAsync(
+                async (source, token) => await source.HasNewEventsAsync(model, token),
+                cancellationToken
+            );
 
     /// <summary>Lists the unblocked dataset versions that a backfill covers.</summary>
     public async Task<List<(string Cause, DateTimeOffset Due)>> ListAsync(
@@ -207,7 +212,10 @@ internal sealed class FlowTriggerSources(IGrainFactory grains, IEnumerable<ICycl
         {
             foreach (var source in cycles)
             {
-                if (await source.FindDueAsync(model, cancellationToken) is { } cycle && cycle != seen)
+                if (
+                    await source.FindDueAsync(model, cancellationToken) is { } cycle
+                    && cycle != seen
+                )
                     return ($"{trigger.Subject}/{cycle}", cycle);
             }
 

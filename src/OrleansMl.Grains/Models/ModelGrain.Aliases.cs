@@ -4,7 +4,7 @@ using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
-using OrleansMl.Services.Comparisons;
+using OrleansMl.Services.Models;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Models;

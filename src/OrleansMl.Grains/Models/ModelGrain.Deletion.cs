@@ -100,7 +100,9 @@ internal sealed partial class ModelGrain : ITrashableModelGrain
     /// <summary>Keeps a new model from taking over the state of one in the trash.</summary>
     private Task RequireFreeNameAsync(CancellationToken cancellationToken) =>
         _state.Current is { Trashed: [_, ..] } state && !state.Exists()
-            ? ServiceProvider.GetRequiredService<TrashedModels>().RequireNoStateAsync(Name, cancellationToken)
+            ? ServiceProvider
+                .GetRequiredService<TrashedModels>()
+                .RequireNoStateAsync(Name, cancellationToken)
             : Task.CompletedTask;
 
     /// <summary>Releases the records, files and datasets of deleted versions. Every step is idempotent.</summary>

@@ -33,7 +33,7 @@ internal sealed partial class ModelGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelGrain> logger
-) : Grain, IModelGrain, Services.Comparisons.IEarlierClasses, IMovableGrain
+) : Grain, IModelGrain, Services.Models.IEarlierClasses, IMovableGrain
 {
     private readonly DurableState<ModelState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);

@@ -6,9 +6,9 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Grains.Training;
-using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Models;
 
 namespace OrleansMl.Grains.Models;
 

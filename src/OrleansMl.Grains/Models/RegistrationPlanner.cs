@@ -5,7 +5,6 @@ using OrleansMl.Contracts.Training.Online;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;

@@ -1,11 +1,10 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Services.Monitoring;
-using OrleansMl.Services.Serving;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Monitoring;
 
@@ -78,7 +77,7 @@ internal sealed class QualityMonitor(QualityReader reader)
                 cancellationToken
             )
             : await reader.ReadAsOneVersionAsync(
-                ModelRoutes.Resolve(model, ""),
+                VersionReferences.Resolve(model, ""),
                 serving,
                 quality,
                 now,

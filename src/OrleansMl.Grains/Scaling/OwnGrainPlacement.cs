@@ -8,7 +8,9 @@ using OrleansMl.Services.Operations;
 namespace OrleansMl.Grains.Scaling;
 
 /// <summary>Applies the placement rules that hold for all of OrleansMl's grains, and for none of a hosting application's.</summary>
-internal sealed class OwnGrainPlacement(OwnAssemblies own) : IPlacementStrategyResolver, IGrainPropertiesProvider
+internal sealed class OwnGrainPlacement(OwnAssemblies own)
+    : IPlacementStrategyResolver,
+        IGrainPropertiesProvider
 {
     // A placement attribute would be published to the cluster, where a silo of the previous release could not resolve it.
     public bool TryResolvePlacementStrategy(

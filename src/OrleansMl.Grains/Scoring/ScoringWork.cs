@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;

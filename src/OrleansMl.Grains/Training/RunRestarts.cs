@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Core.Training.Versions;
 
 namespace OrleansMl.Grains.Training;
 
@@ -52,7 +52,7 @@ internal static class RunRestarts
         if (state is not { IsRestarted: true, Spec.Data: { } data })
             return state;
 
-        var inputs = DataResolver.RequirementOf(data.Source, data.Time, trained).Inputs;
+        var inputs = DataRequirements.Of(data.Source, data.Time, trained).Inputs;
         var ignored = data
             .IgnoredColumns?.Union(data.Inputs.Select(input => input.Column))
             .Except(inputs.Select(input => input.Column))

@@ -1,11 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using OrleansMl.Core.Work;
-using OrleansMl.Grains.Training;
 using OrleansMl.Services.Deletion.Planning;
-using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
+using OrleansMl.Services.Training.Data;
 using OrleansMl.Services.Training.Online;
 using OrleansMl.Services.Work;
 

@@ -212,7 +212,8 @@ internal sealed partial class TrainingRunGrain(
     {
         RequireUnusedId();
         RunSpecs.Check(Id, spec, _options.MaxConfigLength);
-        await InputsOf(spec).AdmitAsync(ServiceProvider.GetRequiredService<TrashedModels>(), cancellationToken);
+        await InputsOf(spec)
+            .AdmitAsync(ServiceProvider.GetRequiredService<TrashedModels>(), cancellationToken);
 
         await CommitAsync(
             new TrainingRunState

@@ -9,7 +9,8 @@ using OrleansMl.Services.Security;
 namespace OrleansMl.Hosting.Applications;
 
 /// <summary>Authenticates calls to OrleansMl's grains, and removes the <see cref="CallerHeaders"/> from all other calls.</summary>
-internal sealed class AppGrainCalls(OwnAssemblies own, 
+internal sealed class AppGrainCalls(
+    OwnAssemblies own,
     GrainCallGuard guard,
     SiloConfiguration configuration,
     IOptions<ClusterTokenOptions> tokens,

@@ -6,7 +6,8 @@ using OrleansMl.Services.Security;
 namespace OrleansMl.Hosting.Applications;
 
 /// <summary>Proves to OrleansMl's grains that a call comes from a silo. The application's grains never receive the proof.</summary>
-internal sealed class AppProofFilter(OwnAssemblies own, ClusterKeyRing keys) : IOutgoingGrainCallFilter
+internal sealed class AppProofFilter(OwnAssemblies own, ClusterKeyRing keys)
+    : IOutgoingGrainCallFilter
 {
     private readonly SiloProofFilter _proof = new(keys);
 

@@ -38,10 +38,7 @@ internal static class AppServices
         var existing = services.ToHashSet();
 
         services.AddSingleton(settings);
-        services.AddKeyedSingleton(
-            CheckedOptions.ConfigurationKey,
-            configuration.Root
-        );
+        services.AddKeyedSingleton(CheckedOptions.ConfigurationKey, configuration.Root);
         services.AddSingleton(_ => settings.LockData());
         services.AddSingleton(provider => new SiloIdentity(
             configuration.Silo.Name,

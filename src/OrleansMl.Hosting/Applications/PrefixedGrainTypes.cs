@@ -5,14 +5,14 @@ using OrleansMl.Services.Operations;
 namespace OrleansMl.Hosting.Applications;
 
 /// <inheritdoc cref="GrainTypeNames"/>
-internal sealed class PrefixedGrainTypes(OwnAssemblies own, IServiceProvider services) : IGrainTypeProvider
+internal sealed class PrefixedGrainTypes(OwnAssemblies own, IServiceProvider services)
+    : IGrainTypeProvider
 {
     public bool TryGetGrainType(Type type, out GrainType grainType)
     {
         grainType = default;
         if (
-            !own.Contains(type)
-            || type.GetCustomAttribute<GrainTypeAttribute>() is not { } declared
+            !own.Contains(type) || type.GetCustomAttribute<GrainTypeAttribute>() is not { } declared
         )
             return false;
 
@@ -25,8 +25,5 @@ internal sealed class PrefixedGrainTypes(OwnAssemblies own, IServiceProvider ser
     /// <summary>Returns whether a call goes to one of OrleansMl's grains or grain services.</summary>
     public static bool IsOurs(IGrainCallContext call, OwnAssemblies own) =>
         GrainTypeNames.HasPrefix(call.TargetId.Type)
-        || (
-            call.TargetId.IsSystemTarget()
-            && own.Contains(call.Request.GetInterfaceType())
-        );
+        || (call.TargetId.IsSystemTarget() && own.Contains(call.Request.GetInterfaceType()));
 }

@@ -4,8 +4,8 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Objectives;
 using OrleansMl.Services.Scoring;
 

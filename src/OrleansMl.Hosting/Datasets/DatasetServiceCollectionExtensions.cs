@@ -5,6 +5,7 @@ using OrleansMl.Gateway;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Datasets.Parts;
+using OrleansMl.Services.Training.Data;
 using OrleansMl.Services.Work;
 using OrleansMl.Services.Work.Shards;
 
@@ -22,6 +23,7 @@ internal static class DatasetServiceCollectionExtensions
             configuration.Fill(ConfigurationSections.Data, options)
         );
         services.AddSingleton<ImportParts>();
+        services.AddSingleton<LearnableRows>();
         services.AddShardWork<PartShards>(PartShards.Name);
         services.AddWork<ImportWork>(ImportWork.Kind, options =>
         {

@@ -19,6 +19,10 @@ internal static class FederatedWorkerTasks
         });
 
         // Use the common binder, which accepts comma-separated lists.
-        services.AddOptions<DeviceOptions>().Configure<SiloConfiguration>((options, configuration) => configuration.Fill(DeviceOptions.Section, options));
+        services
+            .AddOptions<DeviceOptions>()
+            .Configure<SiloConfiguration>(
+                (options, configuration) => configuration.Fill(DeviceOptions.Section, options)
+            );
     }
 }

@@ -95,7 +95,8 @@ internal sealed class ConfigurationSections(SiloModules modules)
     ];
 
     /// <summary>Sections that the owning projects read and check for themselves, with their options' defaults.</summary>
-    public IReadOnlyList<(string Section, Func<object> Create)> Others { get; } = [.. modules.MergeSections(OfKernel)];
+    public IReadOnlyList<(string Section, Func<object> Create)> Others { get; } =
+    [.. modules.MergeSections(OfKernel)];
 
     /// <summary>Returns the valid child names of a section, or of the root if the parent is empty.</summary>
     public IReadOnlyCollection<string> Below(string parent)

@@ -37,7 +37,12 @@ internal sealed class BacktestWork(
 {
     public static WorkTraits Traits =>
         new()
-        { KeepsRows = true, ReadUploadedColumns = json => JsonSerializer.Deserialize<BacktestResult>(json, ContractsJson.Options)!.UploadedColumns,
+        {
+            KeepsRows = true,
+            ReadUploadedColumns = json =>
+                JsonSerializer
+                    .Deserialize<BacktestResult>(json, ContractsJson.Options)!
+                    .UploadedColumns,
             Title = "Backtest",
             ReadOutcome = WorkOutcome.From<BacktestResult>(result => new(result.Model)),
         };

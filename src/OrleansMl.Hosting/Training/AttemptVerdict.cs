@@ -1,7 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Core.Work;
 

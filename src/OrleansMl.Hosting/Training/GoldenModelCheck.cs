@@ -1,3 +1,4 @@
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;

@@ -2,8 +2,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Search;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
@@ -34,7 +34,8 @@ internal sealed class TrialWork(
 
     public static WorkTraits Traits =>
         new()
-        { KeepsRows = true,
+        {
+            KeepsRows = true,
             IsPart = true,
             // A trial uses what its search uses.
             ProtectsResources = false,

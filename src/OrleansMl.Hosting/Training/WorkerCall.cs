@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Hosting.Training;
 

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Outcomes;
 
 namespace OrleansMl.Services.Bundles;

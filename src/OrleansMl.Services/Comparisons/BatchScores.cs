@@ -8,6 +8,7 @@ using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets.Shards;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Versions;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;

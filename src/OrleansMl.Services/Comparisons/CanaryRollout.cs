@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Services.Models;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Comparisons;

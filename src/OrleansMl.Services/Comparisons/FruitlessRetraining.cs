@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparisons;
-using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Models;
 using static System.FormattableString;
 
 namespace OrleansMl.Services.Comparisons;

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Updates.Safetensors;

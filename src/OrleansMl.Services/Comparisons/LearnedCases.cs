@@ -7,8 +7,8 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Identity;
 using OrleansMl.Core.Datasets.Outcomes;
 using OrleansMl.Core.Datasets.Shards;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Training;
 using OrleansMl.Updates.Values;
 

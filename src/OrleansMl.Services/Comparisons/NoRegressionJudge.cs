@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Training.Versions;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Comparisons;

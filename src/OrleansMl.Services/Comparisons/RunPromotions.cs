@@ -4,12 +4,14 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Models;
 using OrleansMl.Services.Serving.Routing;
 using static OrleansMl.Contracts.Models.RunPromotionStates;
 
@@ -137,7 +139,7 @@ internal sealed class RunPromotions(
 
         // Only the versions of a row class are held back for a comparison.
         if (version.RowClass is null)
-            return ModelRoutes.NumberOf(model, "") == number
+            return VersionReferences.NumberOf(model, "") == number
                 ? WentLive(model, version, "it was registered without a comparison")
                 : new()
                 {
@@ -215,7 +217,7 @@ internal sealed class RunPromotions(
         var tasks = new RunTasks(grains, projects, run, time);
         var classes = model.RowClasses ?? new();
         var number = classes.FindEarlier(version.RowClass!)?.Version
-            ?? ModelRoutes.NumberOf(model, "");
+            ?? VersionReferences.NumberOf(model, "");
         var isCompared = !always && !PromotionConfig.SkipsComparison(run.Spec.Config);
         var served =
             !isCompared || number == version.Id.Version || !model.IsServable(number)
@@ -318,7 +320,7 @@ internal sealed class RunPromotions(
                 State = Promoted,
                 Warnings =
                 [
-                    $"Version {id.Version} serves only its own class, because the champion, version {ModelRoutes.NumberOf(model, "")}, was trained for a later one. The option AlwaysPromote makes an earlier class the champion again.",
+                    $"Version {id.Version} serves only its own class, because the champion, version {VersionReferences.NumberOf(model, "")}, was trained for a later one. The option AlwaysPromote makes an earlier class the champion again.",
                 ],
             }
             : check with

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.DryRuns;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Effects;
-using OrleansMl.Core.Features;
 using OrleansMl.Services.Datasets.Browsing;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Validation;

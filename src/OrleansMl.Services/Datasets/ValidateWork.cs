@@ -27,7 +27,8 @@ public sealed class ValidateWork(
 
     public static WorkTraits Traits =>
         new()
-        { KeepsRows = true,
+        {
+            KeepsRows = true,
             SubjectPage = "datasets/{subject}",
             DeletedWith = DeletionKinds.Dataset,
             IsLeftover = true,

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Deletion;
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Deletion;

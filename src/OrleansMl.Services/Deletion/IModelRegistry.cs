@@ -9,7 +9,10 @@ internal interface IModelRegistry
     /// <summary>Lists each model's name in the cluster, and the one that the register shows.</summary>
     Task<IEnumerable<(string Model, string Name)>> ListAsync(CancellationToken cancellationToken);
 
-    Task<IEnumerable<(ModelVersionId Version, DateTimeOffset CreatedAt)>> ListVersionsAsync(IReadOnlySet<string> models, CancellationToken cancellationToken);
+    Task<IEnumerable<(ModelVersionId Version, DateTimeOffset CreatedAt)>> ListVersionsAsync(
+        IReadOnlySet<string> models,
+        CancellationToken cancellationToken
+    );
 
     Task<bool> ContainsAsync(string model, CancellationToken cancellationToken);
 

@@ -7,17 +7,30 @@ namespace OrleansMl.Services.Deletion;
 internal abstract class ModelAttachment
 {
     /// <summary>Adds what the deletion of a whole model involves.</summary>
-    public virtual Task<ResourceDescription> DescribeAsync(ResourceDescription description, string model, ClusterScan scan) => Task.FromResult(description);
+    public virtual Task<ResourceDescription> DescribeAsync(
+        ResourceDescription description,
+        string model,
+        ClusterScan scan
+    ) => Task.FromResult(description);
 
     /// <summary>Lists what needs one version of a model.</summary>
-    public virtual Task<IEnumerable<Dependent>> FindDependentsAsync(ModelSnapshot model, int version, ClusterScan scan) => Task.FromResult<IEnumerable<Dependent>>([]);
+    public virtual Task<IEnumerable<Dependent>> FindDependentsAsync(
+        ModelSnapshot model,
+        int version,
+        ClusterScan scan
+    ) => Task.FromResult<IEnumerable<Dependent>>([]);
 
     /// <summary>Checks whether something is stored under a model's name that a restore needs, and that a new model must not get.</summary>
-    public virtual Task<bool> KeepsNameAsync(string model, CancellationToken cancellationToken) => Task.FromResult(false);
+    public virtual Task<bool> KeepsNameAsync(string model, CancellationToken cancellationToken) =>
+        Task.FromResult(false);
 
     /// <summary>Removes what belongs to a version. The model's grain waits for this, so it must not be called.</summary>
-    public virtual Task PurgeVersionAsync(ModelVersionId version, CancellationToken cancellationToken) => Task.CompletedTask;
+    public virtual Task PurgeVersionAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    ) => Task.CompletedTask;
 
     /// <summary>Removes what belongs to a model that has no versions left.</summary>
-    public virtual Task PurgeModelAsync(string model, CancellationToken cancellationToken) => Task.CompletedTask;
+    public virtual Task PurgeModelAsync(string model, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 }

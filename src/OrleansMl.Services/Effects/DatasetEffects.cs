@@ -69,7 +69,12 @@ internal sealed class DatasetEffects(
         {
             if (
                 holder is { Kind: DeletionKinds.Model }
-                && await ActiveVersions.IsActiveAsync(grains, holder, () => users.ListDirectAsync(scan), scan)
+                && await ActiveVersions.IsActiveAsync(
+                    grains,
+                    holder,
+                    () => users.ListDirectAsync(scan),
+                    scan
+                )
                 && await AssessModelAsync(holder, candidate, scan.Token) is { } effect
             )
                 yield return effect;

@@ -8,8 +8,17 @@ internal abstract class ModelEffectSource
 {
     /// <summary>Finds the effects on dependents that no <see cref="UsageSource"/> lists.</summary>
     /// <param name="changesSignature">Whether the inputs or outputs differ from those of the version before.</param>
-    public virtual IAsyncEnumerable<Effect> FindAsync(ModelChange change, ModelMove move, bool changesSignature, CancellationToken cancellationToken) => AsyncEnumerable.Empty<Effect>();
+    public virtual IAsyncEnumerable<Effect> FindAsync(
+        ModelChange change,
+        ModelMove move,
+        bool changesSignature,
+        CancellationToken cancellationToken
+    ) => AsyncEnumerable.Empty<Effect>();
 
     /// <summary>Assesses a user whose reference the move affects. Returns null to leave it to the common rules.</summary>
-    public virtual Task<Effect?> AssessAsync(ResourceUsage usage, ModelMove move, CancellationToken cancellationToken) => Task.FromResult<Effect?>(null);
+    public virtual Task<Effect?> AssessAsync(
+        ResourceUsage usage,
+        ModelMove move,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<Effect?>(null);
 }

@@ -40,7 +40,9 @@ internal sealed class ModelEffects(
             yield return traffic;
         foreach (var module in modules)
         {
-            await foreach (var effect in module.FindAsync(change, move, warning is not null, scan.Token))
+            await foreach (
+                var effect in module.FindAsync(change, move, warning is not null, scan.Token)
+            )
                 yield return effect;
         }
 

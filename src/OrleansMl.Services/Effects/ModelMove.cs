@@ -2,7 +2,6 @@ using System.Globalization;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Effects;
 using OrleansMl.Core.Models;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Effects;
 
@@ -38,7 +37,7 @@ internal sealed class ModelMove(ModelChange change, ModelSnapshot model, DateTim
             : !int.TryParse(reference, CultureInfo.InvariantCulture, out _)
                 && Resolve(reference) == change.Version;
 
-    public int? Resolve(string reference) => ModelRoutes.FindServable(After, reference);
+    public int? Resolve(string reference) => VersionReferences.FindServable(After, reference);
 
     private static ModelSnapshot Apply(ModelChange change, ModelSnapshot model, DateTimeOffset now)
     {

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Scoring;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Erasure.Steps;
 

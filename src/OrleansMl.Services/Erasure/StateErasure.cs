@@ -8,7 +8,8 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Erasure;
 
 /// <summary>Searches the state of every grain, and redacts the notes of resources that must outlive the erasure.</summary>
-internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grains, WorkKinds kinds) : IErasureStep
+internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grains, WorkKinds kinds)
+    : IErasureStep
 {
     // These grains reload their state after a write conflict, and do no work that a deactivation would lose.
     private static readonly string[] Redactable =

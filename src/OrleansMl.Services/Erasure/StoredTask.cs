@@ -37,7 +37,8 @@ internal sealed partial record StoredTask(
         if (root["spec"] is not { } spec)
             return null;
 
-        var traits = kind is DeletionKinds.Task ? kinds.TraitsOf((string?)spec["kind"] ?? "") : null;
+        var traits =
+            kind is DeletionKinds.Task ? kinds.TraitsOf((string?)spec["kind"] ?? "") : null;
         var stateMachine = root["course"] ?? root;
         var submittedAt = (DateTimeOffset)stateMachine["submittedAt"]!;
         var inputs =
@@ -76,7 +77,12 @@ internal sealed partial record StoredTask(
     /// The task's uploads are purged when it ends, but its files keep the time and label of each row. So it is deleted if the erasure
     /// would have searched any of their cells.
     /// </summary>
-    private static bool MayHaveUploadedValues(JsonNode task, string id, ErasureAttempt attempt, Func<string, IReadOnlyList<string>> readColumns)
+    private static bool MayHaveUploadedValues(
+        JsonNode task,
+        string id,
+        ErasureAttempt attempt,
+        Func<string, IReadOnlyList<string>> readColumns
+    )
     {
         if ((string?)task["result"] is not { } json)
             return task["files"] is JsonArray { Count: > 0 };

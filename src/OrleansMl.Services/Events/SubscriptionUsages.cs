@@ -8,7 +8,8 @@ using OrleansMl.Services.Deletion.Planning;
 namespace OrleansMl.Services.Events;
 
 /// <summary>Lists the models that score topics' events.</summary>
-internal sealed class SubscriptionUsages(IConsumerGroups groups, SubscriptionVersions subscriptions) : UsageSource
+internal sealed class SubscriptionUsages(IConsumerGroups groups, SubscriptionVersions subscriptions)
+    : UsageSource
 {
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
@@ -29,7 +30,10 @@ internal sealed class SubscriptionUsages(IConsumerGroups groups, SubscriptionVer
         }
     }
 
-    public override async Task<List<int>> ListHeldAsync(ResourceUsage usage, CancellationToken cancellationToken) =>
+    public override async Task<List<int>> ListHeldAsync(
+        ResourceUsage usage,
+        CancellationToken cancellationToken
+    ) =>
         usage.Definition is ConsumerGroupSnapshot { Learner: null } group
         && await subscriptions.FindCurrentAsync(group, cancellationToken) is { Stays: true } choice
             ? [choice.Used]

@@ -6,8 +6,6 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Routing;
@@ -64,7 +62,7 @@ public sealed class SubscriptionVersions(
     ) =>
         group.Subscription is { } spec
         && await source.FindAsync(spec.Model, cancellationToken) is { } model
-        && ModelRoutes.FindServable(model, spec.Version) is { } current
+        && VersionReferences.FindServable(model, spec.Version) is { } current
             ? await ChooseAsync(group, model, current, scored: null, cancellationToken)
             : null;
 

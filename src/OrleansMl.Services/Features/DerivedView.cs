@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Features;
+using OrleansMl.Core.Datasets.Expressions;
 
 namespace OrleansMl.Services.Features;
 

@@ -21,7 +21,9 @@ public static class FeatureServiceCollectionExtensions
         IReadOnlyList<string> roles
     ) =>
         services
-            .AddSingleton<FeatureViews>().AddSingleton<DeletionRule, FeatureViewRule>().AddSingleton<UsageSource, FeatureViewUsages>()
+            .AddSingleton<FeatureViews>()
+            .AddSingleton<DeletionRule, FeatureViewRule>()
+            .AddSingleton<UsageSource, FeatureViewUsages>()
             .AddSingleton<ViewFiles>()
             .AddSingleton<ViewBuilder>()
             .AddShardWork<DigestWork>(DigestWork.Name)
@@ -35,7 +37,6 @@ public static class FeatureServiceCollectionExtensions
             .AddSingleton<FeatureNotices>()
             .AddSingleton<TopicTables>()
             .AddSingleton<TrainingSets>()
-            .AddSingleton<LearnableRows>()
             .AddSingleton<IInputFeatures, InputFeatures>()
             // Lazy breaks a cycle: predictions look up features, which may themselves be model predictions.
             .AddSingleton(provider => new Lazy<IInputFeatures>(

@@ -6,6 +6,8 @@ using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;

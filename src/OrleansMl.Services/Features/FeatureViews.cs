@@ -7,15 +7,17 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Features.Segments;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 
@@ -319,7 +321,10 @@ public sealed class FeatureViews(
             ?? throw new NotFoundException($"Model '{name}' was not found.");
         var version = pins.Next is { } pinned
             ? new ModelVersionId(name, pinned)
-            : ModelRoutes.Resolve(model, reference == name ? "" : reference[(name.Length + 1)..]);
+            : VersionReferences.Resolve(
+                model,
+                reference == name ? "" : reference[(name.Length + 1)..]
+            );
         pins.Add(LineageNodeIds.Of(version));
         var signature = await signatures.GetAsync(version, cancellationToken);
         var outputs = Core.Tensors.OutputColumns.Of(signature, "").Columns;

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Security;

@@ -35,7 +35,12 @@ public sealed class TrainingSetWork(
     public const int Version = 3;
 
     public static WorkTraits Traits =>
-        new() { DerivesDataset = true, Title = "Join features to", SubjectPage = "datasets/{subject}" };
+        new()
+        {
+            DerivesDataset = true,
+            Title = "Join features to",
+            SubjectPage = "datasets/{subject}",
+        };
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(

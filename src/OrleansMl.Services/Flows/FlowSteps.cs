@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Security;

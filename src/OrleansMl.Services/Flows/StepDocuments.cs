@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Security;
 using OrleansMl.Services.Work;

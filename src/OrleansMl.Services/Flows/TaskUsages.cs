@@ -12,7 +12,11 @@ using OrleansMl.Services.Work;
 namespace OrleansMl.Services.Flows;
 
 /// <summary>Lists what unfinished tasks use, among them the runs of flows.</summary>
-internal sealed class TaskUsages(IGrainFactory grains, FlowUsages flows, IEnumerable<WorkKind> kinds) : UsageSource
+internal sealed class TaskUsages(
+    IGrainFactory grains,
+    FlowUsages flows,
+    IEnumerable<WorkKind> kinds
+) : UsageSource
 {
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {

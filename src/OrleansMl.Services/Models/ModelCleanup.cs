@@ -47,7 +47,11 @@ internal sealed class ModelCleanup(
             || await grains.GetGrain<IModelGrain>(version.Name).GetAsync(cancellationToken)
                 is not { } model
             || !(
-                await ActiveVersions.ListRoutedAsync(grains, model, new(catalog, kinds, cancellationToken))
+                await ActiveVersions.ListRoutedAsync(
+                    grains,
+                    model,
+                    new(catalog, kinds, cancellationToken)
+                )
             ).Contains(version.Version)
         )
             return;
@@ -109,7 +113,13 @@ internal sealed class ModelCleanup(
                 new([experiment.Id]) { View = LifecycleView.All },
                 cancellationToken
             ) == 0
-            && !await registries.ToAsyncEnumerable().AnyAsync(async (registry, token) => await registry.UsesExperimentAsync(experiment.Id, token), cancellationToken)
+            && !await registries
+                .ToAsyncEnumerable()
+                .AnyAsync(
+                    async (registry, token) =>
+                        await registry.UsesExperimentAsync(experiment.Id, token),
+                    cancellationToken
+                )
         )
         {
             var empty = new ResourceRef(DeletionKinds.Experiment, $"{experiment.Id}");

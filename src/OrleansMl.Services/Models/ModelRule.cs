@@ -110,7 +110,9 @@ internal sealed class ModelRule(
                 .. await scan.FindTasksAsync(resource),
             ],
             Dependents = [.. await users.FindAsync(resource, scan)],
-            Notes = (await ActiveVersions.ListRoutedAsync(Grains, model, scan)).Exists(model.HasVersion)
+            Notes = (await ActiveVersions.ListRoutedAsync(Grains, model, scan)).Exists(
+                model.HasVersion
+            )
                 ? [ModelCleanup.TrafficNote]
                 : [],
         };
@@ -180,7 +182,11 @@ internal sealed class ModelRule(
             await cleanup.PurgeModelAsync(name, cancellationToken);
     }
 
-    private async Task<ResourceDescription> WithBelongingsAsync(ResourceDescription description, string model, ClusterScan scan)
+    private async Task<ResourceDescription> WithBelongingsAsync(
+        ResourceDescription description,
+        string model,
+        ClusterScan scan
+    )
     {
         description = description with { Belongings = await belongings.ListDataAsync(model, scan) };
         foreach (var attachment in attachments)
@@ -189,7 +195,12 @@ internal sealed class ModelRule(
     }
 
     private ValueTask<bool> IsRegisteredAsync(string model, CancellationToken cancellationToken) =>
-        registries.ToAsyncEnumerable().AnyAsync(async (registry, token) => await registry.ContainsAsync(model, token), cancellationToken);
+        registries
+            .ToAsyncEnumerable()
+            .AnyAsync(
+                async (registry, token) => await registry.ContainsAsync(model, token),
+                cancellationToken
+            );
 
     private async Task<ResourceDescription> DescribeVersionAsync(
         ResourceRef resource,
@@ -269,17 +280,18 @@ internal sealed class ModelRule(
         };
     }
 
-    private async Task<bool> IsRetainedAsync(
-        ModelSnapshot model,
-        int version,
-        ClusterScan scan
-    ) =>
+    private async Task<bool> IsRetainedAsync(ModelSnapshot model, int version, ClusterScan scan) =>
         version == model.LatestVersion
         || version == model.Shared
         || ClassSuccession.Needs(model.RowClasses, version)
         || version == model.StoredVersions?.Keys.DefaultIfEmpty().Max()
         || model.StageOf(version) == VersionStage.Candidate
-        || await registries.ToAsyncEnumerable().AnyAsync(async (registry, _) => await registry.RetainsAsync(new(model.Name, version), scan), scan.Token);
+        || await registries
+            .ToAsyncEnumerable()
+            .AnyAsync(
+                async (registry, _) => await registry.RetainsAsync(new(model.Name, version), scan),
+                scan.Token
+            );
 
     private async Task<List<Dependent>> FindDerivedAsync(ResourceRef version, ClusterScan scan)
     {
@@ -318,6 +330,6 @@ internal sealed class ModelRule(
     /// <summary>Returns the version that a reference leads to; 0 for an alias that is not set.</summary>
     private static int Resolve(ModelSnapshot model, string reference) =>
         reference is "" or "latest"
-            ? ModelRoutes.NumberOf(model, reference)
+            ? VersionReferences.NumberOf(model, reference)
             : model.Aliases.GetValueOrDefault(reference);
 }

@@ -11,10 +11,17 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Services.Models;
 
 /// <summary>Lists the models that pipelines call.</summary>
-internal sealed class PipelineUsages(IGrainFactory grains, Derivations derivations, PipelinePlans pipelines) : UsageSource
+internal sealed class PipelineUsages(
+    IGrainFactory grains,
+    Derivations derivations,
+    PipelinePlans pipelines
+) : UsageSource
 {
     // Only a pipeline's active versions block a deletion, but retention must not break any, even in the trash.
-    public override async IAsyncEnumerable<ResourceUsage> ListIndirectAsync(IReadOnlyList<ResourceUsage> direct, ClusterScan scan)
+    public override async IAsyncEnumerable<ResourceUsage> ListIndirectAsync(
+        IReadOnlyList<ResourceUsage> direct,
+        ClusterScan scan
+    )
     {
         var versions = await derivations
             .ListDerivationsAsync("model/", "pipeline", scan.Token)
@@ -50,7 +57,12 @@ internal sealed class PipelineUsages(IGrainFactory grains, Derivations derivatio
             var user = new Dependent(
                 $"pipeline '{id}'",
                 version,
-                await ActiveVersions.IsActiveAsync(grains, version, () => Task.FromResult(direct), scan)
+                await ActiveVersions.IsActiveAsync(
+                    grains,
+                    version,
+                    () => Task.FromResult(direct),
+                    scan
+                )
             )
             {
                 Retains = true,
@@ -63,11 +75,15 @@ internal sealed class PipelineUsages(IGrainFactory grains, Derivations derivatio
         }
     }
 
-    public override async Task<List<int>> ListHeldAsync(ResourceUsage usage, CancellationToken cancellationToken)
+    public override async Task<List<int>> ListHeldAsync(
+        ResourceUsage usage,
+        CancellationToken cancellationToken
+    )
     {
         if (
             usage.Definition is not ModelVersionSnapshot pipeline
-            || await pipelines.PrepareAsync(pipeline.Id, cancellationToken) is not { Steps: { } steps }
+            || await pipelines.PrepareAsync(pipeline.Id, cancellationToken)
+                is not { Steps: { } steps }
         )
             return [];
 

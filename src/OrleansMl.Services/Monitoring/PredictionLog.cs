@@ -155,7 +155,11 @@ internal sealed partial class PredictionLog(
             time.RepeatAsync(options.Value.PredictionPeriod, FlushAsync, stoppingToken),
             time.RepeatAsync(
                 options.Value.PredictionPeriod,
-                token => Task.WhenAll([_retention.CleanUpAsync(token), .. observers.Select(observer => observer.NotifyAsync(token))]),
+                token =>
+                    Task.WhenAll([
+                        _retention.CleanUpAsync(token),
+                        .. observers.Select(observer => observer.NotifyAsync(token)),
+                    ]),
                 stoppingToken
             ),
             time.RepeatAsync(WarningPeriod, losses.LogAsync, stoppingToken),

@@ -12,7 +12,10 @@ namespace OrleansMl.Services.Operations;
 internal sealed class OwnAssemblies(IEnumerable<OwnAssemblies.Entry> entries)
 {
     private readonly Assembly[] _assemblies = [.. entries.Select(entry => entry.Assembly)];
-    private readonly string[] _namespaces = [.. entries.Select(entry => $"{entry.Assembly.GetName().Name}.")];
+    private readonly string[] _namespaces =
+    [
+        .. entries.Select(entry => $"{entry.Assembly.GetName().Name}."),
+    ];
 
     /// <summary>Adds an assembly. Orleans must be told of it too, because an application does not compile against it.</summary>
     public static void Add(IServiceCollection services, Assembly assembly)
@@ -22,11 +25,15 @@ internal sealed class OwnAssemblies(IEnumerable<OwnAssemblies.Entry> entries)
         services.AddSerializer(serializer => serializer.AddAssembly(assembly));
     }
 
-    public bool Contains(Type? type) => type is not null && Array.IndexOf(_assemblies, type.Assembly) >= 0;
+    public bool Contains(Type? type) =>
+        type is not null && Array.IndexOf(_assemblies, type.Assembly) >= 0;
 
     /// <summary>Checks a class of which only the full name is known, as in another silo's manifest.</summary>
     public bool ContainsName(string? className) =>
-        className is not null && Array.Exists(_namespaces, prefix => className.StartsWith(prefix, StringComparison.Ordinal));
+        className is not null
+        && Array.Exists(_namespaces, prefix =>
+            className.StartsWith(prefix, StringComparison.Ordinal)
+        );
 
     public sealed record Entry(Assembly Assembly);
 }

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Outcomes;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Tasks;

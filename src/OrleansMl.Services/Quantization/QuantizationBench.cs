@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Core.Serving;

@@ -8,13 +8,13 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Quantization;
@@ -44,7 +44,7 @@ public sealed class QuantizeWork(
         var model = await grains.GetGrain<IModelGrain>(parts[0]).GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{parts[0]}' was not found.");
         var original = await GetAsync(
-            ModelRoutes.Resolve(model, parts.ElementAtOrDefault(1) ?? ""),
+            VersionReferences.Resolve(model, parts.ElementAtOrDefault(1) ?? ""),
             cancellationToken
         );
         if (QuantizationObstacles.Find(original) is { } obstacle)

@@ -3,9 +3,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
-using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Services.Reports;
 

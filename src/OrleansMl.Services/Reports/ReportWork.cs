@@ -23,7 +23,12 @@ internal sealed class ReportWork(
 ) : IWork<ReportDocument, ReportSummary>, IDerivedWork<ReportDocument, ReportSummary>
 {
     public static WorkTraits Traits =>
-        new() { KeepsRows = true, SubjectPage = "models/{subject}", DeletedWith = DeletionKinds.Model };
+        new()
+        {
+            KeepsRows = true,
+            SubjectPage = "models/{subject}",
+            DeletedWith = DeletionKinds.Model,
+        };
 
     public async Task<IReadOnlyList<string>> FindInputsAsync(
         ReportDocument document,

@@ -1,6 +1,6 @@
-using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Graphs;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
+using OrleansMl.Core.Training.Objectives;
 
 namespace OrleansMl.Services.Scoring;
 

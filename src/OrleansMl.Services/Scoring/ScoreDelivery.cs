@@ -2,7 +2,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Connections;
-using OrleansMl.Core.Scoring;
 
 namespace OrleansMl.Services.Scoring;
 

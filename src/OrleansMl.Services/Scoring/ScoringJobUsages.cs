@@ -14,6 +14,10 @@ internal sealed class ScoringJobUsages : UsageSource
         foreach (
             var job in await scan.ReadActiveAsync<InferenceJobSummary>(CatalogKinds.InferenceJob)
         )
-            yield return new(Dependent.Of(DeletionKinds.Job, job.Id), ResourceKind.Model, $"{job.Model}");
+            yield return new(
+                Dependent.Of(DeletionKinds.Job, job.Id),
+                ResourceKind.Model,
+                $"{job.Model}"
+            );
     }
 }

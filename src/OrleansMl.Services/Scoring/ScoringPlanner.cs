@@ -3,6 +3,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Connections;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
@@ -144,7 +146,7 @@ public sealed class ScoringPlanner(
             return version;
         if (!ResourceName.IsValid(model))
             throw new InvalidInputException($"'{model}' is not a valid model name.");
-        return ModelRoutes.Resolve(
+        return VersionReferences.Resolve(
             await models.FindAsync(model, cancellationToken)
                 ?? throw new NotFoundException($"Model '{model}' was not found."),
             reference

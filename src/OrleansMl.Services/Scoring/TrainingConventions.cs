@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Prediction;

@@ -27,7 +27,8 @@ public sealed class ScreeningWork(
     TimeProvider time
 ) : IWork<ScreeningDocument, ScreeningResult>, IDerivedWork<ScreeningDocument, ScreeningResult>
 {
-    public static WorkTraits Traits => new() { KeepsRows = true, SubjectPage = "datasets/{subject}" };
+    public static WorkTraits Traits =>
+        new() { KeepsRows = true, SubjectPage = "datasets/{subject}" };
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(

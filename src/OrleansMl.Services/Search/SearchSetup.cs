@@ -8,9 +8,9 @@ using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.WarmStart;
-using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Training;
+using OrleansMl.Services.Training.Data;
 
 namespace OrleansMl.Services.Search;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training;
 

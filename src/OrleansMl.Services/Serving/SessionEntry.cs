@@ -1,4 +1,4 @@
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Services.Serving.Acceleration;
 
 namespace OrleansMl.Services.Serving;

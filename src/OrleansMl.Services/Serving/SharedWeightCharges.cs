@@ -1,4 +1,4 @@
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 
 namespace OrleansMl.Services.Serving;
 

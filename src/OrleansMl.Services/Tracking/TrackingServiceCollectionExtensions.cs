@@ -10,7 +10,9 @@ internal static class TrackingServiceCollectionExtensions
     public static void AddOrleansMlTracking(this IServiceCollection services)
     {
         services.AddSingleton<RunCopier>().AddSingleton<RunMirror>();
-        services.AddSingleton<DeletionRule, TrackedRunRule>().AddSingleton<DeletionRule, ExperimentRule>();
+        services
+            .AddSingleton<DeletionRule, TrackedRunRule>()
+            .AddSingleton<DeletionRule, ExperimentRule>();
         services.AddHostedService(provider => provider.GetRequiredService<RunMirror>());
     }
 }

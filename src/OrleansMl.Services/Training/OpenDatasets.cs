@@ -2,7 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Increments;
-using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Training.Data;
 
 namespace OrleansMl.Services.Training;
 

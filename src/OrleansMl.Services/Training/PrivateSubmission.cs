@@ -4,7 +4,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Privacy;
-using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Training.Data;
 
 namespace OrleansMl.Services.Training;
 

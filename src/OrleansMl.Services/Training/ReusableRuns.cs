@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Flows;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Services.Lineage;

@@ -1,7 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Services.Training;

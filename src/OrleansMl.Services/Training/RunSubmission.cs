@@ -18,10 +18,9 @@ using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Privacy;
 using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Features;
-using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
+using OrleansMl.Services.Training.Data;
 using OrleansMl.Services.Work;
 using static System.FormattableString;
 

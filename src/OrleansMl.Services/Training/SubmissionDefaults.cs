@@ -4,8 +4,8 @@ using OrleansMl.Core.Search.ModelTypes;
 using OrleansMl.Core.Training.Architectures.Categories;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Training.Data;
 
 namespace OrleansMl.Services.Training;
 

@@ -5,26 +5,23 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.WarmStart;
-using OrleansMl.Services.Features.Inputs;
-using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Datasets;
 
 namespace OrleansMl.Services.Training;
 
 /// <summary>Resolves versions for warm starts, together with their network plans.</summary>
 /// <param name="local">Model files on this machine.</param>
 /// <param name="store">Stores the rewritten file of a version that has no embedded plan.</param>
-/// <param name="resolver">Knows the source dataset of a version.</param>
 public sealed class TrainingStarts(
     IGrainFactory grains,
     ILocalArtifacts local,
-    IArtifactStore store,
-    DataResolver resolver
+    IArtifactStore store
 )
 {
     /// <summary>Resolves a reference such as <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
@@ -95,7 +92,7 @@ public sealed class TrainingStarts(
             ?? throw new NotFoundException(
                 $"Model '{reference.Model}', named in start_from, was not found."
             );
-        var id = ModelRoutes.Resolve(model, reference.Reference);
+        var id = VersionReferences.Resolve(model, reference.Reference);
         var version = await grain.GetVersionAsync(id.Version, cancellationToken)
             ?? throw new NotFoundException($"Model version {id} was not found.");
 
@@ -152,7 +149,7 @@ public sealed class TrainingStarts(
             Onnx = onnx,
             Weights = version.Weights ?? onnx,
             GraphSignature = isGraph ? version.Signature : null,
-            Dataset = (await resolver.GetRequirementAsync(version, cancellationToken)).Source,
+            Dataset = (await grains.GetRequirementAsync(version, cancellationToken)).Source,
             Seen = seen,
             Carried = isForNewRows ? version.Judged?.Predictions : null,
             TrainedUntil = seen?.Until,

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Families;
 using OrleansMl.Core.Training.Tasks;
-using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Training;
@@ -56,10 +56,7 @@ internal static class VersionRows
         CancellationToken cancellationToken
     )
     {
-        var requirement = await new DataResolver(grains).GetRequirementAsync(
-            version,
-            cancellationToken
-        );
+        var requirement = await grains.GetRequirementAsync(version, cancellationToken);
         return requirement.Source is { } source
             ? await grains
                 .GetGrain<IDatasetGrain>(source.Name)

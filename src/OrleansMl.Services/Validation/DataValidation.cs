@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Datasets.Shards;
-using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Validation;
 

@@ -7,7 +7,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Training;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Operations;
 

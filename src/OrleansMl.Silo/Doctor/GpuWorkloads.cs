@@ -2,14 +2,15 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Acceleration;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Jobs.Checks;
 using OrleansMl.Core.Training.Jobs.Scoring;
+using OrleansMl.Core.Work;
 using OrleansMl.Engines.Onnx;
 
 namespace OrleansMl.Silo.Doctor;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Deletion;

@@ -13,9 +13,11 @@ using OrleansMl.Storage.Upgrades;
 namespace OrleansMl.Storage.Erasure;
 
 /// <summary>Reads grain states and artifact references directly, which also finds those that no catalog lists.</summary>
-internal sealed class SqlDatabaseSearch(Database database, EventRows events, IEnumerable<ILearnedKeys> learned)
-    : IDatabaseSearch,
-        IStoredStates
+internal sealed class SqlDatabaseSearch(
+    Database database,
+    EventRows events,
+    IEnumerable<ILearnedKeys> learned
+) : IDatabaseSearch, IStoredStates
 {
     private const string Identity = "GrainTypeString, GrainIdN0, GrainIdN1, GrainIdExtensionString";
 

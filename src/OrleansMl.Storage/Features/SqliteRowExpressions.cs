@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Features;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Storage.Features.Syntax;
 using OrleansMl.Storage.Features.Translation;
 using static System.FormattableString;

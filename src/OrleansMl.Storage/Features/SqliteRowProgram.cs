@@ -2,6 +2,7 @@ using Microsoft.Data.Sqlite;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Features;
 using OrleansMl.Storage.Features.Syntax;
 using OrleansMl.Storage.Features.Translation;

@@ -1,6 +1,8 @@
 using System.Data.Common;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Storage.Operations;
 

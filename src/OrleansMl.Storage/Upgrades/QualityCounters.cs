@@ -1,4 +1,4 @@
-using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks.Classification;

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Backtests;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;

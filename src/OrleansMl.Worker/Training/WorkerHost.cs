@@ -3,6 +3,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Workers;
+using OrleansMl.Core.Work;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Worker.Training;

@@ -13,6 +13,13 @@ public sealed class AreaPageTests
         );
 
     [Fact]
+    public void The_module_on_the_page_matches_the_tested_one() =>
+        Assert.Contains(
+            $"```csharp\n///{Read("tests/OrleansMl.Silo.Tests/Modules/Notes/NotesModule.cs").Split("///", 2)[1]}```",
+            Read("docs/contributing/add-a-module.md")
+        );
+
+    [Fact]
     public void The_internals_page_or_a_modules_page_names_every_grain()
     {
         var silent = House

@@ -40,7 +40,9 @@ internal static partial class OptionsPage
     {
         var page = new StringBuilder(Head);
         foreach (
-            var (section, create) in ConfigurationSections.Held.Concat(new ConfigurationSections(ProductModules.All).Others)
+            var (section, create) in ConfigurationSections.Held.Concat(
+                new ConfigurationSections(ProductModules.All).Others
+            )
         )
         {
             var options = create();

@@ -27,7 +27,8 @@ internal sealed class BenchDatabase : IAsyncDisposable
         options.Artifacts.Path = Path.Combine(folder, "artifacts");
         Services = new ServiceCollection()
             .AddLogging()
-            .AddOrleansMlStorage(options).AddFederatedStores()
+            .AddOrleansMlStorage(options)
+            .AddFederatedStores()
             .BuildServiceProvider();
         // A silo has a SQLite database of its own by default.
         SiloArguments =

@@ -4,7 +4,7 @@ using OrleansMl.Benchmarks.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Graphs.Running;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Jobs;

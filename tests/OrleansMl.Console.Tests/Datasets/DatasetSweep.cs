@@ -10,7 +10,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Browsing;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Features;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Services.Datasets.Browsing;
 
 namespace OrleansMl.Console.Tests.Datasets;

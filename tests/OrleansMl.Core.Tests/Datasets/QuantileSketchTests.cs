@@ -1,6 +1,7 @@
 using CsCheck;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Tests.Datasets;
 

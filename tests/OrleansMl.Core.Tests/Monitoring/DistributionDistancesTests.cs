@@ -1,6 +1,6 @@
 using CsCheck;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Tests.Monitoring;
 

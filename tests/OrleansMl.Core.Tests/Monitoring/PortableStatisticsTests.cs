@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Bundles;
-using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Tests.Monitoring;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Core.Training.Versions;
 
 namespace OrleansMl.Core.Tests.Serving;
 
@@ -63,7 +63,7 @@ public sealed class DataRequirementTests
             },
         };
 
-        var requirement = DataResolver.Derive(version, Joined);
+        var requirement = DataRequirements.Derive(version, Joined);
 
         Assert.Equal((source, "driver's start"), ($"{requirement.Source}", requirement.Time));
         Assert.Equal(

@@ -5,6 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tests.Serving.Traffic;
@@ -65,7 +66,7 @@ public sealed class ModelRouteTests
 
         var included = await routes.IncludeAsync(cached, 2, TestContext.Current.CancellationToken);
 
-        Assert.Equal(2, ModelRoutes.Resolve(included.Model, "2").Version);
+        Assert.Equal(2, VersionReferences.Resolve(included.Model, "2").Version);
         // Calls without a version stay on the cached route until the new version is warm.
         Assert.Equal(1, await LatestAsync(routes, "new"));
     }
@@ -236,7 +237,7 @@ public sealed class ModelRouteTests
         var route = await GetAsync(Routes(), "churn");
 
         Assert.Equal([2], route.Traffic!.Versions);
-        Assert.Equal(2, ModelRoutes.Resolve(route.Model, "").Version);
+        Assert.Equal(2, VersionReferences.Resolve(route.Model, "").Version);
     }
 
     [Fact]

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Incidents;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Core.Tests.Validation;

@@ -2,7 +2,7 @@ using CsCheck;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Engines.Onnx.Serving;
 

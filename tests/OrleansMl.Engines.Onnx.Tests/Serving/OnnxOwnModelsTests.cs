@@ -5,7 +5,7 @@ using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Engines.Onnx.Serving;

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Jobs;
 using OrleansMl.Core.Training.Jobs.Checks;

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.OnnxFiles;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;

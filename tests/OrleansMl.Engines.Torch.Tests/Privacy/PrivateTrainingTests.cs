@@ -66,7 +66,7 @@ public sealed class PrivateTrainingTests : IDisposable
         );
         Assert.InRange(observer.Points.Last(p => p.Series == "train").Values["epsilon"], 3.9, 4);
 
-        var golden = Core.Serving.GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath));
+        var golden = Core.Inference.GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath));
         string[] published =
         [
             JsonSerializer.Serialize(outcome),

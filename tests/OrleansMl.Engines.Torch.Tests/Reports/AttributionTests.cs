@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Explanations;
 using OrleansMl.Core.Explanations.Scores;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Explanations;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Datasets;

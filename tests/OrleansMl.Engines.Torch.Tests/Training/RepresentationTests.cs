@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Tests.Datasets;

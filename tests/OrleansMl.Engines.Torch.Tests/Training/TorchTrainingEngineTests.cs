@@ -1,8 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving;
-using OrleansMl.Core.Training;
+using OrleansMl.Core.Work;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Training;

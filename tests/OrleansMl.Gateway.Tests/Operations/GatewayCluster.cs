@@ -58,7 +58,10 @@ public sealed class GatewayCluster : IAsyncLifetime
                 silo.Services.StartLight();
                 // The modules bring the real grains, whose places the fakes take.
                 silo.Services.PostConfigure<GrainTypeOptions>(types =>
-                    types.Classes.RemoveWhere(type => type.Assembly != typeof(GatewayCluster).Assembly && type.Namespace!.StartsWith("OrleansMl.", StringComparison.Ordinal))
+                    types.Classes.RemoveWhere(type =>
+                        type.Assembly != typeof(GatewayCluster).Assembly
+                        && type.Namespace!.StartsWith("OrleansMl.", StringComparison.Ordinal)
+                    )
                 );
                 silo.Services.AddSingleton(World);
                 silo.Services.AddSingleton(Keys);

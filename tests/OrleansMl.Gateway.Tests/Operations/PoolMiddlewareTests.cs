@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Tests.Operations;

@@ -19,6 +19,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.History;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
@@ -62,7 +63,13 @@ namespace OrleansMl.Gateway.Tests.Operations;
 public sealed class TestGateway : IAsyncDisposable
 {
     // Only their routes are used. Their grains and stores are fakes.
-    private static readonly SiloModules Modules = SiloModules.Kernel.AddMlflow().AddLabeling().AddLearners().AddRetraining(_ => { }).AddCode(_ => { }).AddFederation(_ => { });
+    private static readonly SiloModules Modules = SiloModules
+        .Kernel.AddMlflow()
+        .AddLabeling()
+        .AddLearners()
+        .AddRetraining(_ => { })
+        .AddCode(_ => { })
+        .AddFederation(_ => { });
 
     private readonly WebApplication _app;
     private readonly string _spool;

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Operations;
 using OrleansMl.Sockets;
 
 namespace OrleansMl.Gateway.Tests.Sockets;

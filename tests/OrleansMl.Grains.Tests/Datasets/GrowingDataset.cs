@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Grains.Tests.Deletion;
 using OrleansMl.Grains.Tests.Operations;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Erasure.Datasets;
 
 namespace OrleansMl.Grains.Tests.Datasets;

@@ -124,7 +124,8 @@ public sealed class IdleConsumerTests : IAsyncLifetime
             new Silo(),
             Options.Create(_options),
             _time,
-            NullLogger<EventConsumers>.Instance, []
+            NullLogger<EventConsumers>.Instance,
+            []
         );
         await consumers.StartAsync(Token);
 

@@ -92,7 +92,7 @@ public sealed class TrainingByClientsTests
     }
 
     [Fact]
-    public async Task Scoring_and_federated_jobs_are_submitted_with_the_checks_of_the_gateway()
+    public async Task Scoring_jobs_are_submitted_with_the_checks_of_the_gateway()
     {
         await using var cluster = await StartAsync();
         var token = Issue(cluster, AccessRole.Trainer, "shop-*");
@@ -106,22 +106,10 @@ public sealed class TrainingByClientsTests
             WithAsync(token, () => ScoreAsync("{model: shop-a, dataset: none}"))
         );
         Assert.Contains("none", missing.Message, StringComparison.Ordinal);
-        foreach (
-            var wrong in new Func<Task<object>>[]
-            {
-                async () => await ScoreAsync("modle: shop-a"),
-                async () =>
-                    await cluster
-                        .Grains.GetGrain<IFederationGrain>("f")
-                        .SubmitAsync("nmae: f", Cancel),
-            }
-        )
-        {
-            var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
-                WithAsync(token, wrong)
-            );
-            Assert.Equal(1, error.Details![0].Line);
-        }
+        var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
+            WithAsync(token, () => ScoreAsync("modle: shop-a"))
+        );
+        Assert.Equal(1, error.Details![0].Line);
 
         Task<InferenceJobSnapshot> ScoreAsync(string document) =>
             cluster.Grains.GetGrain<IScoringGrain>("s").SubmitAsync(document, Cancel);

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Features;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Storage;
 
 namespace OrleansMl.Silo.Tests.Features;

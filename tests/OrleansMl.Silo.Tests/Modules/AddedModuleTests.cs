@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Client.Typed;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Hosting;
 using OrleansMl.Hosting.Operations;
@@ -27,11 +28,14 @@ public sealed class AddedModuleTests
         using var http = new HttpClient { BaseAddress = silo.Http };
         var grains = silo.Services.GetRequiredService<IGrainFactory>();
 
+        (
+            await http.PostAsJsonAsync("/api/v1/projects", new { name = "shop" }, Cancel)
+        ).EnsureSuccessStatusCode();
         foreach (
             var (id, text) in new[]
             {
                 ("a", "Call bo@example.org"),
-                ("b", "Retrain"),
+                ("shop.b", "Retrain"),
                 ("c", "Rest"),
             }
         )
@@ -46,11 +50,16 @@ public sealed class AddedModuleTests
                 TimeProvider.System,
                 Cancel
             );
-        Assert.Equal("Retrain Ann", (await ListAsync())["b"]);
+        Assert.Equal("Retrain Ann", (await ListAsync())["shop.b"]);
 
         await silo
             .Services.GetRequiredService<IDeletions>()
-            .DeleteAsync(new("note", "b"), new() { Purge = true }, "test", Cancel);
+            .DeleteAsync(
+                new(DeletionKinds.Project, "shop"),
+                new() { Force = true, Purge = true },
+                "test",
+                Cancel
+            );
         Assert.Equal(["a", "c"], (await ListAsync()).Keys.Order());
 
         var ml = OrleansMlContext.OverGrains(grains);

@@ -70,7 +70,7 @@ public sealed class MissingModuleTests
             trips,
             trip => trip.Fare,
             "fares",
-            new() { Kind = ModelKind.Linear, Ignore = [trip => trip.Rider] },
+            new() { Kind = ModelKind.Linear },
             Cancel
         );
         var prediction = await ml.Predictor("fares", (Trip trip) => trip.Fare)

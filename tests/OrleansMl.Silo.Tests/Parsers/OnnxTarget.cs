@@ -2,8 +2,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Explanations.Scores;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.OnnxFiles;
-using OrleansMl.Core.Serving;
 using OrleansMl.Silo.Tests.Serving.Fuzzing;
 using static OrleansMl.Engines.Onnx.Tests.Serving.OnnxBytes;
 

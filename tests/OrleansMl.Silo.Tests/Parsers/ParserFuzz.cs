@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Explanations.Scores;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Data;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Silo.Tests.Serving.Fuzzing;

@@ -33,15 +33,15 @@ public abstract partial class DatabaseTest(DatabaseProvider? provider, PostgresS
         }
 
         var fakes = new ServiceCollection()
-                .AddSingleton(TimeProvider.System)
-                .AddSingleton<FaultPlan>()
-                .AddSingleton<ICatalog, MemoryCatalog>()
-                .AddSingleton<IArtifactReferences, MemoryArtifactReferences>()
-                .AddSingleton<ITrainingMetricsStore, MemoryMetricsStore>()
-                .AddSingleton<IFeedbackStore, MemoryFeedbackStore>()
-                .AddSingleton<IQualityStore, MemoryQualityStore>()
-                .AddSingleton<IAuditLog, MemoryAuditLog>()
-                .AddSingleton<IClusterKeys, MemoryClusterKeys>();
+            .AddSingleton(TimeProvider.System)
+            .AddSingleton<FaultPlan>()
+            .AddSingleton<ICatalog, MemoryCatalog>()
+            .AddSingleton<IArtifactReferences, MemoryArtifactReferences>()
+            .AddSingleton<ITrainingMetricsStore, MemoryMetricsStore>()
+            .AddSingleton<IFeedbackStore, MemoryFeedbackStore>()
+            .AddSingleton<IQualityStore, MemoryQualityStore>()
+            .AddSingleton<IAuditLog, MemoryAuditLog>()
+            .AddSingleton<IClusterKeys, MemoryClusterKeys>();
         AddModule(fakes);
         _fakes = fakes.BuildServiceProvider();
     }

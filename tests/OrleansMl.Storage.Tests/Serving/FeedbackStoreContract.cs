@@ -1,3 +1,5 @@
+using OrleansMl.Core.Feedback;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Serving;

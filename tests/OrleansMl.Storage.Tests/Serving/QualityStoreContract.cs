@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 using OrleansMl.Core.Monitoring.Quality;
-using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Classification;
 using OrleansMl.Core.Training.Tasks.Forecasts;

@@ -94,7 +94,10 @@ public sealed class DocumentStateUpgradesTests
 
         // The module's tests check that its state lists this function.
         var stored = Json(new { spec = job, nextSpec = job });
-        Assert.Equal(stored.Replace("thaw_after", "unfreeze_after", StringComparison.Ordinal), ListedUpgrade.ApplyTwice(DocumentStateUpgrades.OfFederatedJob, stored).ToJsonString());
+        Assert.Equal(
+            stored.Replace("thaw_after", "unfreeze_after", StringComparison.Ordinal),
+            ListedUpgrade.ApplyTwice(DocumentStateUpgrades.OfFederatedJob, stored).ToJsonString()
+        );
     }
 
     [Theory]

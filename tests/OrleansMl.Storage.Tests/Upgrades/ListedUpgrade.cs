@@ -13,7 +13,8 @@ internal static class ListedUpgrade
     }
 
     public static JsonObject ApplyTwice(Action<JsonObject> upgrade, string json)
-    {        var upgraded = JsonNode.Parse(json)!.AsObject();
+    {
+        var upgraded = JsonNode.Parse(json)!.AsObject();
         upgrade(upgraded);
 
         var once = upgraded.ToJsonString();

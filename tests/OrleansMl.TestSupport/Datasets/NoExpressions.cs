@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Features;
+using OrleansMl.Core.Datasets.Expressions;
 
 namespace OrleansMl.TestSupport.Datasets;
 

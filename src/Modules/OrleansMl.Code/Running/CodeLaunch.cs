@@ -56,5 +56,9 @@ internal sealed record CodeLaunch
 
     /// <summary>Lists the ranks that run on a silo.</summary>
     public List<int> GetRanks(string silo) =>
-        [.. Enumerable.Range(0, Slots.Count).Where(rank => Accelerators.SiloOf(Slots[rank]) == silo)];
+        [
+            .. Enumerable
+                .Range(0, Slots.Count)
+                .Where(rank => Accelerators.SiloOf(Slots[rank]) == silo),
+        ];
 }

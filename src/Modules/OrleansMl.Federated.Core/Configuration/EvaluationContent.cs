@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Serving.Pipelines;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Updates.Codecs;
 

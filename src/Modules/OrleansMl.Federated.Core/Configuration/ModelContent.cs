@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Serving.Pipelines;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Federated.Core.Packaging;
 using OrleansMl.Federated.Core.Tables;

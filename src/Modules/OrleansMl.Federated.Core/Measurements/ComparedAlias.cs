@@ -1,6 +1,5 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Federated.Core.Configuration;
 using OrleansMl.Federated.Core.Tables;
 

@@ -7,10 +7,8 @@ using OrleansMl.Contracts.Training.Online;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Federated.Core.Measurements;
 using OrleansMl.Federated.Submission;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Federated.Evaluations;
 
@@ -120,7 +118,7 @@ internal sealed class DeviceComparisons(
             model is null
             || (alias.Reference.Length > 0 && !model.Aliases.ContainsKey(alias.Reference))
             ? null
-            : ModelRoutes.Resolve(model, alias.Reference);
+            : VersionReferences.Resolve(model, alias.Reference);
     }
 
     private async Task<DeviceFile?> PollBuildAsync(

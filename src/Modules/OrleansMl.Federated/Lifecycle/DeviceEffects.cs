@@ -39,8 +39,19 @@ internal sealed class DeviceEffects(DevicePublications publications) : ModelEffe
         }
     }
 
-    public override Task<Effect?> AssessAsync(ResourceUsage usage, ModelMove move, CancellationToken cancellationToken) =>
-        Task.FromResult(usage.Definition is FederatedJobSummary ? Effect.Stays(usage.User, "It keeps training its own weights, which become a later version. If it has promotion rules, it can move the alias again. Apps that name the job predict with them.") : null);
+    public override Task<Effect?> AssessAsync(
+        ResourceUsage usage,
+        ModelMove move,
+        CancellationToken cancellationToken
+    ) =>
+        Task.FromResult(
+            usage.Definition is FederatedJobSummary
+                ? Effect.Stays(
+                    usage.User,
+                    "It keeps training its own weights, which become a later version. If it has promotion rules, it can move the alias again. Apps that name the job predict with them."
+                )
+                : null
+        );
 
     private async Task<Effect?> AssessAliasAsync(
         ModelMove move,

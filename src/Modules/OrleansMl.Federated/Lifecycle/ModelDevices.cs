@@ -20,12 +20,19 @@ internal sealed class ModelDevices(IGrainFactory grains) : ModelAttachment
         where setting.Value.FindCanary(model, setting.Key) == version
         select new Dependent($"the staged rollout to the devices of '{model.Name}@{setting.Key}'");
 
-    public override async Task<bool> KeepsNameAsync(string model, CancellationToken cancellationToken) =>
-        (await grains.GetGrain<IModelDevicesGrain>(model).GetAsync(cancellationToken)).Count > 0;
+    public override async Task<bool> KeepsNameAsync(
+        string model,
+        CancellationToken cancellationToken
+    ) => (await grains.GetGrain<IModelDevicesGrain>(model).GetAsync(cancellationToken)).Count > 0;
 
-    public override Task PurgeVersionAsync(ModelVersionId version, CancellationToken cancellationToken) =>
-        grains.GetGrain<IDeviceVersionGrain>($"{version}").DeleteAsync(cancellationToken);
+    public override Task PurgeVersionAsync(
+        ModelVersionId version,
+        CancellationToken cancellationToken
+    ) => grains.GetGrain<IDeviceVersionGrain>($"{version}").DeleteAsync(cancellationToken);
 
     public override Task PurgeModelAsync(string model, CancellationToken cancellationToken) =>
-        grains.GetGrain<IModelDevicesGrain>(model).AsReference<IPurgeableGrain>().PurgeAsync(version: null, cancellationToken);
+        grains
+            .GetGrain<IModelDevicesGrain>(model)
+            .AsReference<IPurgeableGrain>()
+            .PurgeAsync(version: null, cancellationToken);
 }

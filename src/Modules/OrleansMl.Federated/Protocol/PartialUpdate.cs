@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Federated.Core;
 using OrleansMl.Gateway.Datasets;
@@ -31,7 +32,7 @@ internal sealed class PartialUpdate : IDisposable
 
     public string Path { get; }
 
-    /// <summary>The number of bytes received so far.</summary>
+    [Description("The number of bytes received so far.")]
     public long Received
     {
         get => Volatile.Read(ref _received);

@@ -1,13 +1,11 @@
+using System.ComponentModel;
 using OrleansMl.Federated.Core;
 
 namespace OrleansMl.Federated.Routes;
 
-/// <summary>A device as operators see it.</summary>
-/// <param name="Device">The device's registry record.</param>
-/// <param name="Labels">The device's labels.</param>
-/// <param name="Warning">After forgetting, what could not be undone.</param>
+[Description("A device as operators see it.")]
 internal sealed record DeviceDescription(
-    DeviceRow Device,
-    IReadOnlyDictionary<string, string> Labels,
-    string? Warning = null
+    [property: Description("The device's registry record.")] DeviceRow Device,
+    [property: Description("The device's labels.")] IReadOnlyDictionary<string, string> Labels,
+    [property: Description("After forgetting, what could not be undone.")] string? Warning = null
 );

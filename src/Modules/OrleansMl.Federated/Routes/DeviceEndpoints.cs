@@ -6,7 +6,6 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Federated.Protocol;
-using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 

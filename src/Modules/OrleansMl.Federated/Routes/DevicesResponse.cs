@@ -1,5 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Federated.Routes;
 
-/// <summary>The response to a bulk device registration.</summary>
-/// <param name="Devices">The devices in registration order. Their secrets are returned only here.</param>
-internal sealed record DevicesResponse(IReadOnlyList<NewDevice> Devices);
+[Description("The response to a bulk device registration.")]
+internal sealed record DevicesResponse(
+    [property: Description(
+        "The devices in registration order. Their secrets are returned only here."
+    )]
+        IReadOnlyList<NewDevice> Devices
+);

@@ -1,14 +1,20 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Federated.Routes;
 
-/// <summary>A request for an enrolment token.</summary>
+[Description("A request for an enrolment token.")]
 internal sealed record EnrolmentRequest
 {
-    /// <summary>The labels assigned to devices that register with the token, overriding their own.</summary>
+    [Description(
+        "The labels assigned to devices that register with the token, overriding their own."
+    )]
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
-    /// <summary>The token's lifetime, 60 to 31,536,000 seconds; null for 30 days.</summary>
+    [Description("The token's lifetime, 60 to 31,536,000 seconds; null for 30 days.")]
     public double? ExpiresInSeconds { get; init; }
 
-    /// <summary>The project whose jobs the devices take part in. Default: the caller's only project, or else the default project.</summary>
+    [Description(
+        "The project whose jobs the devices take part in. Default: the caller's only project, or else the default project."
+    )]
     public string? Project { get; init; }
 }

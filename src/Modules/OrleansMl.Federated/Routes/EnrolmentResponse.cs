@@ -1,11 +1,11 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Federated.Routes;
 
-/// <summary>An enrolment token. Any number of devices may use it.</summary>
-/// <param name="Token">The bearer token that devices present when registering.</param>
-/// <param name="Labels">The labels assigned to those devices.</param>
-/// <param name="ExpiresAt">The token's expiry time.</param>
+[Description("An enrolment token. Any number of devices may use it.")]
 internal sealed record EnrolmentResponse(
-    string Token,
-    IReadOnlyDictionary<string, string> Labels,
-    DateTimeOffset ExpiresAt
+    [property: Description("The bearer token that devices present when registering.")] string Token,
+    [property: Description("The labels assigned to those devices.")]
+        IReadOnlyDictionary<string, string> Labels,
+    [property: Description("The token's expiry time.")] DateTimeOffset ExpiresAt
 );

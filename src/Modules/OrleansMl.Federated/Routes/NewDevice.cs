@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Federated.Routes;
 
-/// <summary>A device registered by an operator.</summary>
-/// <param name="Device">The device number.</param>
-/// <param name="Secret">The secret used to renew the token.</param>
-/// <param name="Token">The device's bearer token.</param>
-internal sealed record NewDevice(long Device, string Secret, string Token);
+[Description("A device registered by an operator.")]
+internal sealed record NewDevice(
+    [property: Description("The device number.")] long Device,
+    [property: Description("The secret used to renew the token.")] string Secret,
+    [property: Description("The device's bearer token.")] string Token
+);

@@ -1,5 +1,8 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Federated.Routes;
 
-/// <summary>The acknowledgment of a partial update.</summary>
-/// <param name="Received">The number of bytes received so far.</param>
-internal sealed record PartReceived(long Received);
+[Description("The acknowledgment of a partial update.")]
+internal sealed record PartReceived(
+    [property: Description("The number of bytes received so far.")] long Received
+);

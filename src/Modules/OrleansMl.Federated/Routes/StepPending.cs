@@ -1,5 +1,9 @@
+using System.ComponentModel;
+
 namespace OrleansMl.Federated.Routes;
 
-/// <summary>The response when the previous step is still open.</summary>
-/// <param name="RetryAfterSeconds">The delay before polling again; 0 if the server already waited.</param>
-internal sealed record StepPending(double RetryAfterSeconds);
+[Description("The response when the previous step is still open.")]
+internal sealed record StepPending(
+    [property: Description("The delay before polling again; 0 if the server already waited.")]
+        double RetryAfterSeconds
+);

@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Federated.Protocol;
-using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Federated.Routes;

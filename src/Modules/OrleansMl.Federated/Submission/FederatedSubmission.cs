@@ -7,7 +7,6 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
-using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Federated.Aggregation;
 using OrleansMl.Federated.Core;
@@ -15,7 +14,6 @@ using OrleansMl.Federated.Core.Configuration;
 using OrleansMl.Federated.Core.Devices;
 using OrleansMl.Federated.Core.Measurements;
 using OrleansMl.Services.Projects;
-using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Training;
 
 namespace OrleansMl.Federated.Submission;
@@ -239,7 +237,7 @@ public sealed class FederatedSubmission(
             ?? throw new NotFoundException(
                 $"Model '{start.Model}', named in {key}, was not found."
             );
-        return ModelRoutes.Resolve(model, start.Reference);
+        return VersionReferences.Resolve(model, start.Reference);
     }
 
     /// <summary>Validates the initial training run at job submission. Its errors are reported at the key that contains it.</summary>

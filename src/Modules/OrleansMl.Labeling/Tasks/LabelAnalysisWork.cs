@@ -19,7 +19,12 @@ public sealed class LabelAnalysisWork(
     public const string Kind = "label-analysis";
 
     public static WorkTraits Traits =>
-        new() { KeepsRows = true, Title = "Analyze labeling", SubjectPage = "labelings/{subject}" };
+        new()
+        {
+            KeepsRows = true,
+            Title = "Analyze labeling",
+            SubjectPage = "labelings/{subject}",
+        };
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(

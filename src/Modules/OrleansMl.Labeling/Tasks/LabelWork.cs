@@ -32,7 +32,8 @@ public sealed class LabelWork(
     /// <summary>The task's kind.</summary>
     public const string Kind = "label";
 
-    public static WorkTraits Traits => new() { DerivesDataset = true, SubjectPage = "labelings/{subject}" };
+    public static WorkTraits Traits =>
+        new() { DerivesDataset = true, SubjectPage = "labelings/{subject}" };
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindInputsAsync(

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Features;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Labeling.Documents;
 
 namespace OrleansMl.Labeling.Voters;

@@ -4,9 +4,11 @@ using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
@@ -209,6 +211,6 @@ public sealed class FunctionBinder(
 
         var model = await models.FindAsync(parts[0], cancellationToken)
             ?? throw new NotFoundException($"Model '{parts[0]}' was not found.");
-        return ModelRoutes.Resolve(model, parts.ElementAtOrDefault(1) ?? "");
+        return VersionReferences.Resolve(model, parts.ElementAtOrDefault(1) ?? "");
     }
 }

@@ -15,7 +15,11 @@ internal sealed class LearnerKeySearch(Database database) : ILearnedKeys
     private const string EndSessions =
         "UPDATE oml_learner_range SET session = '' WHERE topic = @topic";
 
-    public async Task ReadAsync(string topic, Action<LearnedKey> read, CancellationToken cancellationToken)
+    public async Task ReadAsync(
+        string topic,
+        Action<LearnedKey> read,
+        CancellationToken cancellationToken
+    )
     {
         var learners = await database.QueryAsync(
             "list learners",
@@ -58,16 +62,21 @@ internal sealed class LearnerKeySearch(Database database) : ILearnedKeys
             );
     }
 
-    public async Task<int> CountAsync(string topic, ITopicFilter filter, CancellationToken cancellationToken) =>
-        (await FindAsync(topic, filter, cancellationToken)).Count;
+    public async Task<int> CountAsync(
+        string topic,
+        ITopicFilter filter,
+        CancellationToken cancellationToken
+    ) => (await FindAsync(topic, filter, cancellationToken)).Count;
 
-    private async Task<List<(LearnedKey Key, bool IsErased)>> FindAsync(string topic, 
+    private async Task<List<(LearnedKey Key, bool IsErased)>> FindAsync(
+        string topic,
         ITopicFilter filter,
         CancellationToken cancellationToken
     )
     {
         List<(LearnedKey, bool)> found = [];
-        await ReadAsync(topic, 
+        await ReadAsync(
+            topic,
             key =>
             {
                 var isErased = filter.Removes(key);
@@ -79,7 +88,11 @@ internal sealed class LearnerKeySearch(Database database) : ILearnedKeys
         return found;
     }
 
-    public async Task DeleteAsync(string topic, ITopicFilter filter, CancellationToken cancellationToken)
+    public async Task DeleteAsync(
+        string topic,
+        ITopicFilter filter,
+        CancellationToken cancellationToken
+    )
     {
         // From here on, no checkpoint can store a key that was learned from those events.
         await ReloadAsync(topic, cancellationToken);
@@ -142,7 +155,8 @@ internal sealed class LearnerKeySearch(Database database) : ILearnedKeys
         await ReloadAsync(topic, cancellationToken);
     }
 
-    private async Task RemoveFirstEventsAsync(string topic, 
+    private async Task RemoveFirstEventsAsync(
+        string topic,
         DbConnection connection,
         (string Learner, int Partition) range,
         CancellationToken cancellationToken

@@ -30,7 +30,10 @@ internal sealed class LearnerUsages(IConsumerGroups groups, LearnerVersions lear
         }
     }
 
-    public override async Task<List<int>> ListHeldAsync(ResourceUsage usage, CancellationToken cancellationToken)
+    public override async Task<List<int>> ListHeldAsync(
+        ResourceUsage usage,
+        CancellationToken cancellationToken
+    )
     {
         if (usage.Definition is not ConsumerGroupSnapshot { Learner: not null } learner)
             return [];

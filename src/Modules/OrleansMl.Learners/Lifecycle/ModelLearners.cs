@@ -9,8 +9,17 @@ internal sealed class ModelLearners(IConsumerGroups groups) : ModelAttachment
 {
     private const string Note = "Purging the model also deletes the learners that correct it.";
 
-    public override async Task<ResourceDescription> DescribeAsync(ResourceDescription description, string model, ClusterScan scan) =>
-        (await ListAsync(model, scan.Token)).Any() ? description with { Notes = [.. description.Notes, Note] } : description;
+    public override async Task<ResourceDescription> DescribeAsync(
+        ResourceDescription description,
+        string model,
+        ClusterScan scan
+    ) =>
+        (await ListAsync(model, scan.Token)).Any()
+            ? description with
+            {
+                Notes = [.. description.Notes, Note],
+            }
+            : description;
 
     public override async Task PurgeModelAsync(string model, CancellationToken cancellationToken)
     {
@@ -18,7 +27,10 @@ internal sealed class ModelLearners(IConsumerGroups groups) : ModelAttachment
             await groups.DeleteAsync(learner, cancellationToken);
     }
 
-    private async Task<IEnumerable<GroupId>> ListAsync(string model, CancellationToken cancellationToken) =>
+    private async Task<IEnumerable<GroupId>> ListAsync(
+        string model,
+        CancellationToken cancellationToken
+    ) =>
         from each in await groups.ListAsync(topic: null, cancellationToken)
         where each.Learner?.Model == model
         select new GroupId(each.Topic, each.Group);

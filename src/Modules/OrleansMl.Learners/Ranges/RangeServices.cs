@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
@@ -45,7 +46,7 @@ internal sealed record RangeServices(
     ) =>
         spec.Model is null
             ? null
-            : ModelRoutes
+            : VersionReferences
                 .Resolve((await Routes.GetAsync(spec.Model, cancellationToken)).Model, spec.Version)
                 .Version;
 

@@ -1,13 +1,14 @@
+using System.ComponentModel;
 using System.Text.Json;
 
 namespace OrleansMl.Learners.Routes;
 
-/// <summary>Names a key that is to forget its events.</summary>
+[Description("Names a key that is to forget its events.")]
 internal sealed record KeyResetBody
 {
     /// <summary>The key: a string or a number, or an array of them for several fields.</summary>
     public required JsonElement Key { get; init; }
 
-    /// <summary>An ID that makes a repeated request have no further effect.</summary>
+    [Description("An ID that makes a repeated request have no further effect.")]
     public string? Id { get; init; }
 }

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Gateway.Models;
+using OrleansMl.Gateway.Operations;
 using OrleansMl.Mlflow.Protocol;
 
 namespace OrleansMl.Mlflow.Artifacts;

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 

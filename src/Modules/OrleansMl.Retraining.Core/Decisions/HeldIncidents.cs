@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Outcomes;

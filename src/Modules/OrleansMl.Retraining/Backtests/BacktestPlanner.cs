@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;

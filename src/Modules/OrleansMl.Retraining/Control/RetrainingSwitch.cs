@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets.Outcomes;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Training.Configuration;

@@ -2,8 +2,8 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Flows;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Outcomes;
 using OrleansMl.Retraining.Core;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Deletion.Planning;
@@ -14,8 +14,11 @@ namespace OrleansMl.Retraining.Lifecycle;
 internal sealed class ModelCycles(IGrainFactory grains) : ModelAttachment
 {
     // The flow goes first, so that no cycle starts for a model that is half deleted.
-    public override async Task<ResourceDescription> DescribeAsync(ResourceDescription description, string model, ClusterScan scan) =>
-        description with { Parts = [.. await ListFlowAsync(model, scan), .. description.Parts] };
+    public override async Task<ResourceDescription> DescribeAsync(
+        ResourceDescription description,
+        string model,
+        ClusterScan scan
+    ) => description with { Parts = [.. await ListFlowAsync(model, scan), .. description.Parts] };
 
     /// <summary>Lists the flow of continuous training and its runs.</summary>
     private async Task<List<ResourceRef>> ListFlowAsync(string model, ClusterScan scan)

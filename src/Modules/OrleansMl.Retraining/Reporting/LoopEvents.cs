@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Outcomes.History;
 using OrleansMl.Retraining.Steps;

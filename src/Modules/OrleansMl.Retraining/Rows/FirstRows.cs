@@ -14,7 +14,7 @@ using OrleansMl.Retraining.Core;
 using OrleansMl.Retraining.Core.Changes;
 using OrleansMl.Retraining.Steps;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Training.Data;
 
 namespace OrleansMl.Retraining.Rows;
 

@@ -12,12 +12,12 @@ using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Versions;
 using OrleansMl.Retraining.Core;
 using OrleansMl.Retraining.Core.Rules;
 using OrleansMl.Retraining.Core.Tables;
 using OrleansMl.Retraining.Steps;
 using OrleansMl.Services.Features;
-using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Serving.Routing;
 
@@ -217,7 +217,7 @@ internal sealed class RuleRegistrar(
                         IsRule = true,
                         Dataset = rows,
                         Config = config.Source,
-                        Data = DataResolver.RequirementOf(rows, config.Time, signature),
+                        Data = DataRequirements.Of(rows, config.Time, signature),
                     },
                     RowClass = config.RowClass,
                     Unbatched = "",
@@ -247,7 +247,7 @@ internal sealed class RuleRegistrar(
         const string Reason = "the application's rule serves until a model beats it";
         var grain = grains.GetGrain<IModelGrain>(version.Name);
         var model = (await grain.GetAsync(cancellationToken))!;
-        if (ModelRoutes.NumberOf(model, "") == version.Version)
+        if (VersionReferences.NumberOf(model, "") == version.Version)
             await grain.KeepChampionAsync(Reason, by, cancellationToken);
         else if (!new ServingGate(model).MayServe(version.Version, Cycles.Champion))
             await grain.ProposeAsync(version.Version, Reason, by, cancellationToken);

@@ -8,7 +8,6 @@ using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Retraining.Core;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Retraining.Steps;
 
@@ -74,7 +73,7 @@ internal sealed class Cycles(
         var grain = grains.GetGrain<IModelGrain>(model);
         var snapshot = await grain.GetAsync(cancellationToken)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
-        var id = ModelRoutes.Resolve(snapshot, "");
+        var id = VersionReferences.Resolve(snapshot, "");
         return (
             snapshot,
             await grain.GetVersionAsync(id.Version, cancellationToken)

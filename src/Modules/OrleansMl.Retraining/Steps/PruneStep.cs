@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Retraining.Core;
 using OrleansMl.Retraining.Reporting;

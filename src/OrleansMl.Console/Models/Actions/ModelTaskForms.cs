@@ -7,11 +7,10 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Effects;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Quantization;
-using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Comparisons;
-using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Console.Models.Actions;
@@ -71,7 +70,7 @@ internal static class ModelTaskForms
                     "A task registers an INT8 version, and compares its size, speed and scores with the original's.",
                 Fields =
                 [
-                    ModelActionPages.VersionField(model, ModelRoutes.NumberOf(model, "")),
+                    ModelActionPages.VersionField(model, VersionReferences.NumberOf(model, "")),
                     Dataset,
                     Split,
                     Rules("Make it the champion if", "accuracy >= champion.accuracy - 0.01"),

@@ -6,9 +6,9 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Retraining;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Outcomes;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Console.Models.Actions;
 
@@ -24,7 +24,7 @@ internal static class RetrainingForms
         var served = await context
             .RequestServices.GetRequiredService<IGrainFactory>()
             .GetGrain<IModelGrain>(model.Name)
-            .GetVersionAsync(ModelRoutes.Resolve(model, "").Version, context.RequestAborted);
+            .GetVersionAsync(VersionReferences.Resolve(model, "").Version, context.RequestAborted);
         if (served is not null && TopicTask.Find(served) is { } task)
             return new(
                 $"Continuous training of {model.Name}",

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Comparisons.Rows;

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 
 namespace OrleansMl.Core.Features.Corrections;
 

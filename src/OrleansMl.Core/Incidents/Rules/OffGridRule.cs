@@ -13,7 +13,9 @@ internal sealed class OffGridRule : IChangeRule
 
     public Incident? Find(ColumnChange change)
     {
-        var (history, block, previous) = (change.History, change.Block, change.Previous);
+        var history = change.History;
+        var block = change.Block;
+        var previous = change.Previous;
         if (change.Units is null || change.Timing.IsBrief || !history.RepeatsValues)
             return null;
 

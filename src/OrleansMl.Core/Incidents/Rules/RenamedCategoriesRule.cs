@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using static OrleansMl.Core.Incidents.Rules.ColumnValues;
 
 namespace OrleansMl.Core.Incidents.Rules;
@@ -17,7 +18,9 @@ internal sealed class RenamedCategoriesRule : IChangeRule
 
     public Incident? Find(ColumnChange change)
     {
-        var (column, history, block) = (change.Column, change.History, change.Block);
+        var column = change.Column;
+        var history = change.History;
+        var block = change.Block;
         if (!column.IsCategory || history.Distinct.Length <= 1)
             return null;
 

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Datasets.Profiles;
+
 namespace OrleansMl.Core.Incidents.Rules;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Datasets.Profiles;
+
 namespace OrleansMl.Core.Incidents.Rules;
 
 /// <summary>Finds values that are the earlier ones times a factor, as <see cref="UnitChange"/> recognizes them.</summary>

@@ -1,5 +1,5 @@
-using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Monitoring.Inputs;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Monitoring.FirstTraffic;

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Profiles;
 using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Monitoring.Inputs;
 

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Profiles;
 using OrleansMl.Core.Incidents;
 using OrleansMl.Core.Tensors;
 

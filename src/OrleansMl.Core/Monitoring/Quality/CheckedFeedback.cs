@@ -1,4 +1,4 @@
-using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 
 namespace OrleansMl.Core.Monitoring.Quality;
 

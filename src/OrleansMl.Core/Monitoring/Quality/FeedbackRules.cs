@@ -1,8 +1,8 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 using OrleansMl.Core.Parsing;
-using OrleansMl.Core.Serving.Traffic;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 using OrleansMl.Core.Training.Evaluators;
 
 namespace OrleansMl.Core.Monitoring.Quality;

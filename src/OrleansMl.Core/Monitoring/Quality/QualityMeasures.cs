@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Feedback;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Tasks.Classification;

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 using static System.FormattableString;
 
 namespace OrleansMl.Core.Monitoring.Quality;

@@ -1,4 +1,3 @@
-
 namespace OrleansMl.Core.Outcomes.History;
 
 /// <summary>What happened to a model with continuous training. The numbers are stored.</summary>

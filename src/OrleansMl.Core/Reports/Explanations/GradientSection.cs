@@ -1,9 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
-using OrleansMl.Core.Explanations;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Core.Training.Diagnostics;
 
 namespace OrleansMl.Core.Reports.Explanations;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
-using OrleansMl.Core.Explanations;
+using OrleansMl.Core.Training.Diagnostics;
 
 namespace OrleansMl.Core.Reports.Explanations;
 

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Serving.Pipelines;
 

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Inference;
+
 namespace OrleansMl.Core.Serving.Acceleration;
 
 /// <summary>A model on a GPU, whose outputs matched the CPU's. A run throws <see cref="AcceleratorException"/> if the accelerator fails.</summary>

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Inference;
 
 namespace OrleansMl.Core.Serving.Batching;
 

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 

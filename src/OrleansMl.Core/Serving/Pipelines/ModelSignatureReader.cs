@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 

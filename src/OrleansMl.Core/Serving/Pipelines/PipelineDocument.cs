@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Serving.Pipelines;

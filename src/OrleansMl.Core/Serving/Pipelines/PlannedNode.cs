@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Pipelines.Conditions;
 using OrleansMl.Core.Serving.Pipelines.Operations;
 

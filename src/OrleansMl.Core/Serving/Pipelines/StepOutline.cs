@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 

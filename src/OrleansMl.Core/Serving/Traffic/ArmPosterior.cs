@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Serving.Traffic;
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Serving.Traffic;

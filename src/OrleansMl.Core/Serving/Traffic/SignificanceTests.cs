@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Operations;
 using OrleansMl.Updates.Numbers;
 

@@ -1,3 +1,6 @@
+using OrleansMl.Core.Feedback;
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Core.Serving.Traffic;
 
 /// <summary>One version's outcomes for the predictions of one step of a canary.</summary>

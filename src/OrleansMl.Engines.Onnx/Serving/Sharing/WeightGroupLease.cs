@@ -1,5 +1,5 @@
 using Microsoft.ML.OnnxRuntime;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 
 namespace OrleansMl.Engines.Onnx.Serving.Sharing;
 

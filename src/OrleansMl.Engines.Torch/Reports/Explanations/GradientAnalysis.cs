@@ -1,7 +1,7 @@
-using OrleansMl.Core.Explanations;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Diagnostics;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Graphs.Ir;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;

@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Tensors;
@@ -61,7 +62,7 @@ internal static class EmbeddingEndpoints
             try
             {
                 var model = (await routes.GetAsync(name, cancellationToken)).Model;
-                var served = ModelRoutes.Resolve(model, "");
+                var served = VersionReferences.Resolve(model, "");
                 if (
                     Encoders.InputOf(await signatures.GetAsync(served, cancellationToken))
                     is not null

@@ -7,6 +7,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Gateway.Operations;
@@ -112,7 +113,7 @@ internal static class PipelineEndpoints
         var grain = context.Grain<IModelGrain>(pipeline);
         if (await grain.GetAsync(context.RequestAborted) is not { IsPipeline: true } snapshot)
             throw new NotFoundException($"Pipeline '{pipeline}' was not found.");
-        var version = ModelRoutes.Resolve(
+        var version = VersionReferences.Resolve(
             snapshot,
             QueryReading.Text(context.Request, "reference") ?? ""
         );

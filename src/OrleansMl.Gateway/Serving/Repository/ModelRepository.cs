@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Residency;
@@ -86,7 +87,11 @@ internal sealed class ModelRepository(
         string model,
         string reference,
         CancellationToken cancellationToken
-    ) => ModelRoutes.Resolve((await routes.GetAsync(model, cancellationToken)).Model, reference);
+    ) =>
+        VersionReferences.Resolve(
+            (await routes.GetAsync(model, cancellationToken)).Model,
+            reference
+        );
 
     /// <summary>Lists the versions that a caller may see, ordered by name and number.</summary>
     public async Task<List<ModelVersionId>> VersionsAsync(

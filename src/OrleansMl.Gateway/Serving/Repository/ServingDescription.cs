@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Statistics;
@@ -24,7 +25,7 @@ internal sealed class ServingDescription(
     )
     {
         var snapshot = await routes.GetAsync(model, cancellationToken);
-        var version = ModelRoutes.Resolve(snapshot.Model, reference);
+        var version = VersionReferences.Resolve(snapshot.Model, reference);
         return ModelConfiguration.Of(
             await source.FindVersionAsync(version, cancellationToken)
                 ?? throw new NotFoundException($"Model version {version} was not found."),
@@ -60,7 +61,7 @@ internal sealed class ServingDescription(
         }
 
         var snapshot = await routes.GetAsync(model, cancellationToken);
-        var version = ModelRoutes.Resolve(snapshot.Model, reference);
+        var version = VersionReferences.Resolve(snapshot.Model, reference);
         if (reference.Length > 0)
             return [await statistics.GetAsync(version, cancellationToken)];
         var called = await statistics.ListAsync(model, cancellationToken);

@@ -5,10 +5,10 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Sequences;
@@ -247,7 +247,7 @@ internal sealed partial class ModelServingGrain(
         )
             return;
 
-        var served = ModelRoutes.Resolve(model, "");
+        var served = VersionReferences.Resolve(model, "");
         var version = await GrainFactory
             .GetGrain<IModelGrain>(Model)
             .GetVersionAsync(served.Version, cancellationToken);

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Traffic;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Serving.Traffic;
 
@@ -24,7 +24,7 @@ internal static class CanaryTransitions
         int candidate;
         try
         {
-            candidate = ModelRoutes.Resolve(model, policy.Version).Version;
+            candidate = VersionReferences.Resolve(model, policy.Version).Version;
         }
         catch (NotFoundException error)
         {

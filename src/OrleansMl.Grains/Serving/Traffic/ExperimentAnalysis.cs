@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Grains.Serving.Traffic;

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Serving.Traffic;

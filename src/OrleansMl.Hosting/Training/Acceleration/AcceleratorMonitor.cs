@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Training;
 using OrleansMl.Core.Work;
 using OrleansMl.Hosting.Operations;
 

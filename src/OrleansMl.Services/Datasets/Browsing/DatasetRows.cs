@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Browsing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Datasets.Images;
-using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Datasets.Browsing;

@@ -22,5 +22,7 @@ internal static class DeletionOrder
     ];
 
     public static IEnumerable<DeletionRule> Sort(IEnumerable<DeletionRule> rules) =>
-        rules.OrderBy(rule => Kinds.IndexOf(rule.Precedes ?? rule.Kind)).ThenBy(rule => rule.Precedes is null);
+        rules
+            .OrderBy(rule => Kinds.IndexOf(rule.Precedes ?? rule.Kind))
+            .ThenBy(rule => rule.Precedes is null);
 }

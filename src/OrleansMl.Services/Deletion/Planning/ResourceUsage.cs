@@ -30,7 +30,14 @@ internal sealed partial record ResourceUsage(Dependent User, ResourceKind? Kind,
 
     /// <summary>Creates a usage that blocks only if it names a version. Otherwise the user follows the newest version.</summary>
     public static ResourceUsage Following(Dependent user, ResourceKind? kind, string target) =>
-        new(user with { IsBlocking = target.Split('@') is [_, [>= '0' and <= '9', ..]] }, kind, target);
+        new(
+            user with
+            {
+                IsBlocking = target.Split('@') is [_, [>= '0' and <= '9', ..]],
+            },
+            kind,
+            target
+        );
 
     /// <summary>Lists everything in a document that could be a name, with its version or alias.</summary>
     public static IEnumerable<string> FindNames(string? document) =>

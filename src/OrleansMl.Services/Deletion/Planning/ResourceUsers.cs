@@ -60,13 +60,19 @@ internal sealed class ResourceUsers(IEnumerable<UsageSource> sources, IProjects 
     /// <summary>Lists the references of definitions and running jobs to all resources.</summary>
     public Task<IReadOnlyList<ResourceUsage>> ListDirectAsync(ClusterScan scan) =>
         scan.OnceAsync<IReadOnlyList<ResourceUsage>>("direct usages", async () =>
-            await sources.ToAsyncEnumerable().SelectMany(source => source.ListAsync(scan)).ToListAsync(scan.Token)
+            await sources
+                .ToAsyncEnumerable()
+                .SelectMany(source => source.ListAsync(scan))
+                .ToListAsync(scan.Token)
         );
 
     private async Task<ILookup<string, ResourceUsage>> ListAllAsync(ClusterScan scan)
     {
         var direct = await ListDirectAsync(scan);
-        var indirect = await sources.ToAsyncEnumerable().SelectMany(source => source.ListIndirectAsync(direct, scan)).ToListAsync(scan.Token);
+        var indirect = await sources
+            .ToAsyncEnumerable()
+            .SelectMany(source => source.ListIndirectAsync(direct, scan))
+            .ToListAsync(scan.Token);
         return indirect.Concat(direct).ToLookup(usage => usage.Name);
     }
 

@@ -4,12 +4,19 @@ namespace OrleansMl.Services.Deletion.Planning;
 internal abstract class UsageSource
 {
     /// <summary>Lists the references in all projects.</summary>
-    public virtual IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan) => AsyncEnumerable.Empty<ResourceUsage>();
+    public virtual IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan) =>
+        AsyncEnumerable.Empty<ResourceUsage>();
 
     /// <summary>Lists the references of users that count only while they are used themselves.</summary>
     /// <param name="direct">What <see cref="ListAsync"/> returned, for all sources.</param>
-    public virtual IAsyncEnumerable<ResourceUsage> ListIndirectAsync(IReadOnlyList<ResourceUsage> direct, ClusterScan scan) => AsyncEnumerable.Empty<ResourceUsage>();
+    public virtual IAsyncEnumerable<ResourceUsage> ListIndirectAsync(
+        IReadOnlyList<ResourceUsage> direct,
+        ClusterScan scan
+    ) => AsyncEnumerable.Empty<ResourceUsage>();
 
     /// <summary>Lists the earlier model versions that a user needs because it cannot follow its reference; none for another source's user.</summary>
-    public virtual Task<List<int>> ListHeldAsync(ResourceUsage usage, CancellationToken cancellationToken) => Task.FromResult<List<int>>([]);
+    public virtual Task<List<int>> ListHeldAsync(
+        ResourceUsage usage,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<List<int>>([]);
 }

@@ -6,5 +6,10 @@ namespace OrleansMl.Services.Erasure.Datasets;
 internal interface IRowErasure
 {
     /// <param name="positions">The rows that keys lead to, besides those that contain a value.</param>
-    Task RunAsync(ErasureAttempt attempt, DatasetManifest version, HashSet<long> positions, CancellationToken cancellationToken);
+    Task RunAsync(
+        ErasureAttempt attempt,
+        DatasetManifest version,
+        HashSet<long> positions,
+        CancellationToken cancellationToken
+    );
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Erasure.Datasets;

@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Erasure.Steps;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Models;
 
 namespace OrleansMl.Services.Erasure.Models;
 

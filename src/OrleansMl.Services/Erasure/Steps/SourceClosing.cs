@@ -4,7 +4,8 @@ using OrleansMl.Services.Work.Shards;
 namespace OrleansMl.Services.Erasure.Steps;
 
 /// <summary>Drops the cached results of shards, and records when the sources became clean.</summary>
-internal sealed class SourceClosing(IArtifactReferences references, TimeProvider time) : IErasureStep
+internal sealed class SourceClosing(IArtifactReferences references, TimeProvider time)
+    : IErasureStep
 {
     public ErasurePhase Phase => ErasurePhase.SourcesClosed;
 

@@ -45,7 +45,16 @@ internal sealed class FeatureViewRule(
                     && step.DeletedAt is null
                 )
                     dependents.Add(
-                        new($"model {model.Name}", model, await ActiveVersions.IsActiveAsync(Grains, model, () => users.ListDirectAsync(scan), scan))
+                        new(
+                            $"model {model.Name}",
+                            model,
+                            await ActiveVersions.IsActiveAsync(
+                                Grains,
+                                model,
+                                () => users.ListDirectAsync(scan),
+                                scan
+                            )
+                        )
                     );
             }
         }

@@ -8,6 +8,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Tensors;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 using static OrleansMl.Services.Features.Inputs.CallerSignatures;
@@ -16,7 +17,7 @@ namespace OrleansMl.Services.Features.Inputs;
 
 /// <summary>Applies a version's data requirement to the rows that it scores: tables through <see cref="TableJoin"/>, requests through <see cref="RequestJoin"/>.</summary>
 internal sealed class InputFeatures(
-    DataResolver resolver,
+    IGrainFactory grains,
     FeatureViews views,
     FeatureStore store,
     IModelSource registry,
@@ -122,7 +123,7 @@ internal sealed class InputFeatures(
 
         var record = await registry.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
-        var requirement = await resolver.GetRequirementAsync(record, cancellationToken);
+        var requirement = await grains.GetRequirementAsync(record, cancellationToken);
 
         List<string> used =
         [

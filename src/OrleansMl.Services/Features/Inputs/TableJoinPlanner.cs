@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets.Origins;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Lineage;

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Features.Segments;
 using OrleansMl.Core.Operations;

@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Forecasts;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Training.Evaluators;
 using OrleansMl.Core.Training.Tasks.Forecasts;
-using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Tasks;
 
 namespace OrleansMl.Services.Serving.Forecasts;
@@ -36,7 +36,7 @@ internal sealed class ServedScales(SeriesHistories histories, ModelSnapshot mode
             // Versions may differ in their datasets and gaps, so the history of the one that serves by default scales them all.
             var reference = new ModelVersionId(
                 version.Name,
-                ModelRoutes.NumberOf(model, reference: "")
+                VersionReferences.NumberOf(model, reference: "")
             );
             table = await histories.FindTableAsync(reference, context.Plan, cancellationToken)
                 ?? await histories.FindTableAsync(version, context.Plan, cancellationToken);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Serving.Routing;
@@ -147,7 +148,7 @@ public sealed class PipelinePlans(IModelSource source) : IDatabaseCache
         {
             if (
                 await source.FindAsync(step.Model, cancellationToken) is not { } model
-                || ModelRoutes.FindServable(model, step.Reference) is not { } current
+                || VersionReferences.FindServable(model, step.Reference) is not { } current
             )
                 continue;
 

@@ -89,7 +89,7 @@ internal sealed class PipelineSteps(
         {
             if (
                 await source.FindAsync(step.Model, cancellationToken) is { } model
-                && ModelRoutes.FindServable(model, step.Reference) is { } current
+                && VersionReferences.FindServable(model, step.Reference) is { } current
             )
                 choices.Add((step, await ChooseAsync(step, model, current, cancellationToken)));
         }

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Serving.Prediction;
 

@@ -5,11 +5,12 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Inference;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Serving.Routing;
-using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Serving.Rollout;
@@ -111,7 +112,7 @@ public sealed class VersionWarmUp(
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var versions = TrafficPolicyChecks
             .References(traffic)
-            .Select(reference => ModelRoutes.Resolve(snapshot, reference))
+            .Select(reference => VersionReferences.Resolve(snapshot, reference))
             .Distinct();
         foreach (var version in versions)
             await WarmAsync(version, cancellationToken);

@@ -14,8 +14,11 @@ namespace OrleansMl.Services.Serving.Routing;
 internal static class ActiveVersions
 {
     /// <summary>Lists the versions that a model's traffic policy sends requests to.</summary>
-    public static Task<List<int>> ListRoutedAsync(IGrainFactory grains, ModelSnapshot model, ClusterScan scan) =>
-        scan.OnceAsync<List<int>>($"routed {model.Name}", async () =>
+    public static Task<List<int>> ListRoutedAsync(
+        IGrainFactory grains,
+        ModelSnapshot model,
+        ClusterScan scan
+    ) => scan.OnceAsync<List<int>>($"routed {model.Name}", async () =>
         {
             var serving = await grains
                 .GetGrain<IModelServingGrain>(model.Name)
@@ -33,7 +36,12 @@ internal static class ActiveVersions
 
     /// <summary>Checks whether a model version gets requests, is pinned, or is named by a definition or a running job.</summary>
     /// <param name="listUsages">Lists the direct references in the cluster. It is slow, and called only if nothing else decides.</param>
-    public static async Task<bool> IsActiveAsync(IGrainFactory grains, ResourceRef version, Func<Task<IReadOnlyList<ResourceUsage>>> listUsages, ClusterScan scan)
+    public static async Task<bool> IsActiveAsync(
+        IGrainFactory grains,
+        ResourceRef version,
+        Func<Task<IReadOnlyList<ResourceUsage>>> listUsages,
+        ClusterScan scan
+    )
     {
         var whole = version.Whole();
         var model = await scan.OnceAsync(whole.Name, () =>

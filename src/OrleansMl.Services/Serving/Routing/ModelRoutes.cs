@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Prediction;
@@ -85,51 +85,6 @@ public sealed partial class ModelRoutes(
         _routes.TryGetValue(model, out var route)
             ? Task.Run(() => ForceRefreshAsync(model, route))
             : Task.CompletedTask;
-
-    /// <summary>Resolves a version reference. An empty one means <c>champion</c>, or else the latest version.</summary>
-    /// <exception cref="NotFoundException">No such version.</exception>
-    public static ModelVersionId Resolve(ModelSnapshot model, string reference)
-    {
-        ArgumentNullException.ThrowIfNull(model);
-        ArgumentNullException.ThrowIfNull(reference);
-        var version = NumberOf(model, reference);
-        return model.IsServable(version)
-            ? new(model.Name, version)
-            : throw new NotFoundException(model.ExplainNotServable(version));
-    }
-
-    /// <summary>Like <see cref="Resolve"/>, but returns null if the reference leads to no version that can be served.</summary>
-    internal static int? FindServable(ModelSnapshot model, string reference)
-    {
-        var exists =
-            reference is "" or "latest"
-            || int.TryParse(reference, CultureInfo.InvariantCulture, out _)
-            || model.Aliases.ContainsKey(reference);
-        return exists && NumberOf(model, reference) is var version && model.IsServable(version)
-            ? version
-            : null;
-    }
-
-    /// <summary>Returns the number that a reference stands for, whether or not that version can be served.</summary>
-    /// <exception cref="NotFoundException">No such alias.</exception>
-    public static int NumberOf(ModelSnapshot model, string reference)
-    {
-        ArgumentNullException.ThrowIfNull(model);
-        ArgumentNullException.ThrowIfNull(reference);
-        if (reference.Length == 0)
-            return model.Aliases.GetValueOrDefault("champion", model.LatestVersion);
-        if (reference == "latest")
-            return model.LatestVersion;
-        if (int.TryParse(reference, CultureInfo.InvariantCulture, out var number))
-            return number;
-        if (model.RowClasses?.Resolve(reference) is { } earlier)
-            return earlier;
-        return model.Aliases.TryGetValue(reference, out var aliased)
-            ? aliased
-            : throw new NotFoundException(
-                $"Model '{model.Name}' has no version or alias '{reference}'. Available aliases: {(model.Aliases.Count == 0 ? "none" : string.Join(", ", model.Aliases.Keys.Order(StringComparer.Ordinal)))}."
-            );
-    }
 
     /// <inheritdoc/>
     public void DropCached() => _routes.Clear();
@@ -285,7 +240,7 @@ public sealed partial class ModelRoutes(
     private static HashSet<int> Targets(RouteSnapshot snapshot) =>
         [
             .. snapshot
-                .Model.Aliases.Values.Prepend(NumberOf(snapshot.Model, ""))
+                .Model.Aliases.Values.Prepend(VersionReferences.NumberOf(snapshot.Model, ""))
                 .Where(snapshot.Model.IsServable),
             .. snapshot.Traffic?.Versions ?? [],
         ];

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Routing;
 
@@ -122,7 +123,7 @@ public sealed class TrafficPlan
     {
         try
         {
-            return ModelRoutes.Resolve(model, reference).Version;
+            return VersionReferences.Resolve(model, reference).Version;
         }
         catch (NotFoundException)
         {

@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;
 
@@ -128,7 +127,7 @@ public static class TrafficPolicyChecks
             yield return $"traffic.canary.alias: model '{model.Name}' has no alias '{canary.Alias}'; first assign the alias to the version that the canary should replace.";
         else if (
             Missing(model, canary.Version) is null
-            && ModelRoutes.Resolve(model, canary.Version).Version == stable
+            && VersionReferences.Resolve(model, canary.Version).Version == stable
         )
             yield return $"traffic.canary.version: '{canary.Version}' refers to version {stable}, which already has the alias '{canary.Alias}'. Choose a different version to roll out.";
     }
@@ -168,7 +167,7 @@ public static class TrafficPolicyChecks
             .Select(share => share.Version)
             .Concat(traffic.Bandit?.Versions ?? [])
             .Concat(traffic.Canary is { } canary ? [canary.Alias, canary.Version] : [])
-            .Select(reference => ModelRoutes.Resolve(model, reference).Version)
+            .Select(reference => VersionReferences.Resolve(model, reference).Version)
             .Distinct();
     }
 
@@ -197,7 +196,7 @@ public static class TrafficPolicyChecks
     {
         try
         {
-            ModelRoutes.Resolve(model, reference);
+            VersionReferences.Resolve(model, reference);
             return null;
         }
         catch (NotFoundException error)

@@ -2,6 +2,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Feedback;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Services.Serving.Prediction;
@@ -34,7 +36,7 @@ public sealed class TrafficRouter(
         )
             return new(
                 call,
-                ModelRoutes.Resolve(model, call.Reference),
+                VersionReferences.Resolve(model, call.Reference),
                 snapshot,
                 IssueId(new(model.Name, earlier))
             )
@@ -42,14 +44,14 @@ public sealed class TrafficRouter(
                 IsForEarlierClass = true,
             };
         if (snapshot.Traffic is not { } plan || !plan.Governs(call.Reference))
-            return new(call, ModelRoutes.Resolve(model, call.Reference), snapshot);
+            return new(call, VersionReferences.Resolve(model, call.Reference), snapshot);
         if (call.Key is KeyedSplit.MixedKeys && plan.KeyedArms is not null)
             throw new ConflictException(
                 $"The traffic of model '{model.Name}' is split, so rows with different routing keys need separate requests."
             );
         var version = plan.Choose(call.Key, random) is { } chosen
             ? new ModelVersionId(model.Name, chosen)
-            : ModelRoutes.Resolve(model, call.Reference);
+            : VersionReferences.Resolve(model, call.Reference);
         return new(call, version, snapshot, IssueId(version, plan.Experiment, plan.CanaryStep));
     }
 

@@ -6,5 +6,6 @@ namespace OrleansMl.Storage.Tests.Operations;
 
 public abstract partial class DatabaseTest
 {
-    static partial void AddModule(IServiceCollection services) => services.AddSingleton<IUpdateLedger, MemoryUpdateLedger>();
+    static partial void AddModule(IServiceCollection services) =>
+        services.AddSingleton<IUpdateLedger, MemoryUpdateLedger>();
 }

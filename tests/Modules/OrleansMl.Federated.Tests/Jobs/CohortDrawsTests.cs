@@ -70,7 +70,8 @@ public sealed class CohortDrawsTests
             options.Artifacts.Path = Path.Combine(folder, "artifacts");
             await using var storage = new ServiceCollection()
                 .AddLogging()
-                .AddOrleansMlStorage(options).AddFederatedStores()
+                .AddOrleansMlStorage(options)
+                .AddFederatedStores()
                 .BuildServiceProvider();
             await storage.GetRequiredService<IDatabaseMigrator>().MigrateAsync(Token);
             var devices = storage.GetRequiredService<IDeviceRegistry>();

@@ -15,7 +15,8 @@ public sealed class LeafPlacementTests
     {
         await using var cluster = await GrainCluster.StartAsync();
         var silo = cluster.Inner.Silos[0].ServiceProvider;
-        var leaf = silo.GetRequiredService<GrainTypeResolver>().GetGrainType(typeof(RoundLeafGrain));
+        var leaf = silo.GetRequiredService<GrainTypeResolver>()
+            .GetGrainType(typeof(RoundLeafGrain));
         var foreign = cluster.Grains.GetGrain<IManagementGrain>(0).GetGrainId().Type;
         var properties = silo.GetRequiredService<GrainPropertiesResolver>();
 

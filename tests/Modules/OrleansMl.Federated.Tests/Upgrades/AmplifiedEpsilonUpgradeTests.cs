@@ -19,7 +19,8 @@ public sealed class AmplifiedEpsilonUpgradeTests
             "privacy": {{Amplified}}, "lastRound": {"result": {"privacy": {{Amplified}} } }
             """;
 
-        var job = JobUpgrade.Apply(AmplifiedEpsilonUpgrade.Apply,
+        var job = JobUpgrade.Apply(
+            AmplifiedEpsilonUpgrade.Apply,
             $$"""{ {{stored}}, "trashed": { {{stored}} } }"""
         );
 

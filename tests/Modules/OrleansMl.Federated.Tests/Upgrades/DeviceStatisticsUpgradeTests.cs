@@ -17,7 +17,8 @@ public sealed class DeviceStatisticsUpgradeTests
                {"column": {"name": "plan", "values": ["free", "pro"]}, "counts": [9, 2], "other": 1}]} }
             """;
 
-        var job = JobUpgrade.Apply(DeviceStatisticsUpgrade.Apply,
+        var job = JobUpgrade.Apply(
+            DeviceStatisticsUpgrade.Apply,
             $$"""{"counted": {{result}}, "lastRound": {"result": {{result}} } }"""
         );
 

@@ -11,7 +11,10 @@ internal static class JobUpgrade
     /// <inheritdoc cref="ListedUpgrade.Apply"/>
     public static JsonObject Apply(Action<JsonObject> upgrade, string json)
     {
-        Assert.Contains(upgrade, typeof(FederatedJobState).GetCustomAttribute<StateUpgradesAttribute>()!.Functions);
+        Assert.Contains(
+            upgrade,
+            typeof(FederatedJobState).GetCustomAttribute<StateUpgradesAttribute>()!.Functions
+        );
         return ListedUpgrade.ApplyTwice(upgrade, json);
     }
 }

@@ -14,7 +14,8 @@ public sealed class StoppingUpgradeTests
         bool? expected
     )
     {
-        var job = JobUpgrade.Apply(StoppingUpgrade.Apply,
+        var job = JobUpgrade.Apply(
+            StoppingUpgrade.Apply,
             JsonSerializer.Serialize(new { spec = new { stop = new { failedRounds } } })
         );
 
@@ -23,5 +24,8 @@ public sealed class StoppingUpgradeTests
 
     [Fact]
     public void The_definition_is_upgraded_before_any_function_parses_it() =>
-        Assert.Equal(DocumentStateUpgrades.OfFederatedJob, new FederatedJobUpgradesAttribute().Functions[0]);
+        Assert.Equal(
+            DocumentStateUpgrades.OfFederatedJob,
+            new FederatedJobUpgradesAttribute().Functions[0]
+        );
 }

@@ -6,5 +6,6 @@ namespace OrleansMl.Storage.Tests.Operations;
 
 public sealed partial class TestDatabase
 {
-    static partial void AddModule(IServiceCollection services) => services.AddSingleton<ILabelLog, SqlLabelLog>();
+    static partial void AddModule(IServiceCollection services) =>
+        services.AddSingleton<ILabelLog, SqlLabelLog>();
 }

@@ -7,5 +7,8 @@ namespace OrleansMl.Storage.Tests.Operations;
 
 public sealed partial class TestDatabase
 {
-    static partial void AddModule(IServiceCollection services) => services.AddSingleton<IKeyStore, SqlKeyStore>().AddSingleton<ILearnedKeys, LearnerKeySearch>();
+    static partial void AddModule(IServiceCollection services) =>
+        services
+            .AddSingleton<IKeyStore, SqlKeyStore>()
+            .AddSingleton<ILearnedKeys, LearnerKeySearch>();
 }

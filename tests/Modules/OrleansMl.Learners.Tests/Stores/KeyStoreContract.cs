@@ -8,7 +8,8 @@ using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Learners.Tests.Stores;
 
-public abstract class KeyStoreContract(DatabaseProvider provider, PostgresServer postgres) : DatabaseTest(provider, postgres)
+public abstract class KeyStoreContract(DatabaseProvider provider, PostgresServer postgres)
+    : DatabaseTest(provider, postgres)
 {
     private static readonly GroupId Group = new("in", "g");
 
@@ -24,7 +25,16 @@ public abstract class KeyStoreContract(DatabaseProvider provider, PostgresServer
         var session = await OpenKeysAsync();
         await Log.PublishAsync(
             "in",
-            [.. Enumerable.Range(0, 12).Select(i => new EventMessage { Id = $"{i}", Type = "t", Data = "1"u8.ToArray() })],
+            [
+                .. Enumerable
+                    .Range(0, 12)
+                    .Select(i => new EventMessage
+                    {
+                        Id = $"{i}",
+                        Type = "t",
+                        Data = "1"u8.ToArray(),
+                    }),
+            ],
             Token
         );
         await EventErasure.RunAsync(Get<IDatabaseSearch>(), each => each.Position is not (6 or 7));
@@ -63,8 +73,14 @@ public abstract class KeyStoreContract(DatabaseProvider provider, PostgresServer
     private async Task<RangeSession> OpenKeysAsync()
     {
         await Log.PutTopicAsync("in", new TopicSpec { Partitions = 1 }, Token);
-        await Groups.PutAsync(Group, new GroupDocument(GroupKind.Consumer, new ConsumerGroupSpec()), Token);
-        var lease = Assert.Single(await Groups.AcquireAsync(Group, "me", TimeSpan.FromMinutes(5), Token));
+        await Groups.PutAsync(
+            Group,
+            new GroupDocument(GroupKind.Consumer, new ConsumerGroupSpec()),
+            Token
+        );
+        var lease = Assert.Single(
+            await Groups.AcquireAsync(Group, "me", TimeSpan.FromMinutes(5), Token)
+        );
         var session = new RangeSession(lease, "session");
         await Keys.OpenAsync(session, Token);
         return session;

@@ -3,4 +3,5 @@ using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Learners.Tests.Stores;
 
-public sealed class PostgreSqlKeyStoreTests(PostgresServer postgres) : KeyStoreContract(DatabaseProvider.PostgreSql, postgres);
+public sealed class PostgreSqlKeyStoreTests(PostgresServer postgres)
+    : KeyStoreContract(DatabaseProvider.PostgreSql, postgres);

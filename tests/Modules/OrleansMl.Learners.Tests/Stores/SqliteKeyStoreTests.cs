@@ -3,4 +3,5 @@ using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Learners.Tests.Stores;
 
-public sealed class SqliteKeyStoreTests(PostgresServer postgres) : KeyStoreContract(DatabaseProvider.Sqlite, postgres);
+public sealed class SqliteKeyStoreTests(PostgresServer postgres)
+    : KeyStoreContract(DatabaseProvider.Sqlite, postgres);

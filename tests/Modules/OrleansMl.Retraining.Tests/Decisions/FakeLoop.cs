@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Outcomes.Races;
 using OrleansMl.Core.Training.Evaluators;

@@ -4,7 +4,7 @@ using CsCheck;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Tests.Training.Configuration;

@@ -1,4 +1,6 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Feedback;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Tests.Serving.Traffic;

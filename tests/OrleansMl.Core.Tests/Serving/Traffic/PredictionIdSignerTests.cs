@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Feedback;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;

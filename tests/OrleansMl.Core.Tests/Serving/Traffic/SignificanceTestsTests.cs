@@ -1,4 +1,5 @@
 using CsCheck;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Updates.Numbers;
 

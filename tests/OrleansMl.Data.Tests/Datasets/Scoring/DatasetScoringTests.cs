@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Tensors;

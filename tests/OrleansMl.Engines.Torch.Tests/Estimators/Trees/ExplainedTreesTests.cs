@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Explanations.Trees;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Onnx;

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 
 namespace OrleansMl.Grains.Tests.Serving.Batching;
 

@@ -5,7 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Inference;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Serving.Prediction;

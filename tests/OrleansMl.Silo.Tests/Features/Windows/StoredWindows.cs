@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Features.Segments;
 using OrleansMl.Core.Features.Windows;

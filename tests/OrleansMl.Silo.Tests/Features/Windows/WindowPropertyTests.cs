@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Core.Datasets.Expressions;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Features.Windows;
 using OrleansMl.Data;

@@ -14,7 +14,7 @@ internal static class NotesModule
         modules.Add<NoteStore>(module =>
             module
                 .Services(services => services.AddSingleton<NoteStore>())
-                .Options<NoteOptions>("OrleansMl:Notes")
+                .Options<NoteOptions>(NoteOptions.Section)
                 .Work<WriteNoteWork>("write-note")
                 .Routes(MapRoutes)
                 .DeletionRule<NoteRule>()
