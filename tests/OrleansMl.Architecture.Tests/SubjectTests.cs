@@ -6,7 +6,7 @@ namespace OrleansMl.Architecture.Tests;
 public sealed class SubjectTests
 {
     // Lower this with the list. It must never rise.
-    private const int MaxListed = 99;
+    private const int MaxListed = 90;
 
     private static readonly string ListPath = Path.Combine(
         SourceTree.Root,
@@ -23,8 +23,6 @@ public sealed class SubjectTests
             )
         );
         var listed = File.ReadLines(ListPath).Where(line => !line.StartsWith('#')).ToList();
-        if (Environment.GetEnvironmentVariable("SCRATCH") is { } scratch)
-            File.WriteAllLines(scratch, found);
 
         var added = found.Except(listed).ToList();
         var gone = listed.Except(found).ToList();
@@ -59,7 +57,7 @@ public sealed class SubjectTests
 
     private static List<string> FindUpward(IEnumerable<(TypeName From, TypeName To)> dependencies)
     {
-        // Options and the lists of registrations lie beside the wiring, and every subject may read them.
+        // A project's options lie in its top folder, which counts as wiring, and every subject may read them.
         var lines =
             from each in dependencies
             let rank = Subjects.RankOf(each.To)

@@ -98,7 +98,9 @@ public sealed class MissingModuleTests
                     Cancel
                 );
         Assert.Null(await cluster.Client.GetGrain<IModelGrain>("fares").GetAsync(Cancel));
-        Assert.Null(await cluster.Client.GetGrain<IDatasetGrain>("fares").GetAsync(Cancel));
+        Assert.Empty(
+            (await cluster.Client.GetGrain<IDatasetGrain>("fares").GetAsync(Cancel))!.Versions
+        );
         Assert.Empty(await services.GetRequiredService<TrashRows>().ListAsync("", Cancel));
     }
 

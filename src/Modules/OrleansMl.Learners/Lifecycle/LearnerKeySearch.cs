@@ -155,7 +155,7 @@ internal sealed class LearnerKeySearch(Database database) : ILearnedKeys
         await ReloadAsync(topic, cancellationToken);
     }
 
-    private async Task RemoveFirstEventsAsync(
+    private static async Task RemoveFirstEventsAsync(
         string topic,
         DbConnection connection,
         (string Learner, int Partition) range,

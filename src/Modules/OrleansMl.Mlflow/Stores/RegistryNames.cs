@@ -23,7 +23,7 @@ public static class RegistryNames
         var stem = first[..Math.Min(first.Length, ResourceName.MaxLength - SuffixLength)];
         return Enumerable
             .Range(2, MaxCandidates - 1)
-            .Select(number => $"{stem}-{number}")
+            .Select(number => FormattableString.Invariant($"{stem}-{number}"))
             .Prepend(ResourceName.IsValid(first) ? first : stem);
     }
 

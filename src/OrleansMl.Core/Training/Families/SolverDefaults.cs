@@ -242,6 +242,5 @@ internal static class SolverDefaults
             * DatasetSizes.CountOutputs(config, dataset);
     }
 
-    private static string Write(IFormattable value) =>
-        value.ToString(null, CultureInfo.InvariantCulture);
+    private static string Write(double value) => value.ToString(null, CultureInfo.InvariantCulture);
 }
