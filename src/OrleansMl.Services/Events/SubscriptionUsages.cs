@@ -11,6 +11,8 @@ namespace OrleansMl.Services.Events;
 internal sealed class SubscriptionUsages(IConsumerGroups groups, SubscriptionVersions subscriptions)
     : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.Consumers;
+
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
         foreach (var group in await groups.ListAsync(topic: null, scan.Token))

@@ -9,6 +9,8 @@ namespace OrleansMl.Services.Flows;
 /// <summary>Lists what flows need.</summary>
 internal sealed class FlowDefinitionUsages(IGrainFactory grains, FlowUsages flows) : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.Flows;
+
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
         foreach (var flow in await scan.ReadAsync<FlowSummary>(CatalogKinds.Flow))

@@ -18,6 +18,8 @@ internal sealed class TaskUsages(
     IEnumerable<WorkKind> kinds
 ) : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.Tasks;
+
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
         foreach (var summary in await scan.ReadActiveAsync<WorkSummary>(CatalogKinds.Work))

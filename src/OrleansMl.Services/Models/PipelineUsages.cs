@@ -17,6 +17,8 @@ internal sealed class PipelineUsages(
     PipelinePlans pipelines
 ) : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.Pipelines;
+
     // Only a pipeline's active versions block a deletion, but retention must not break any, even in the trash.
     public override async IAsyncEnumerable<ResourceUsage> ListIndirectAsync(
         IReadOnlyList<ResourceUsage> direct,

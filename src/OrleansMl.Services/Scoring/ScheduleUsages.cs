@@ -10,6 +10,8 @@ namespace OrleansMl.Services.Scoring;
 /// <summary>Lists the models and datasets of schedules.</summary>
 internal sealed class ScheduleUsages : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.Schedules;
+
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
         foreach (

@@ -9,6 +9,8 @@ namespace OrleansMl.Services.Scoring;
 /// <summary>Lists the models of unfinished scoring jobs. Their datasets are protected by holds.</summary>
 internal sealed class ScoringJobUsages : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.ScoringJobs;
+
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
         foreach (

@@ -10,6 +10,8 @@ namespace OrleansMl.Services.Training;
 /// <summary>Lists what unfinished training runs use, except their datasets, which are protected by holds.</summary>
 internal sealed class RunUsages(IGrainFactory grains) : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.TrainingRuns;
+
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
         foreach (

@@ -11,6 +11,8 @@ namespace OrleansMl.Federated.Lifecycle;
 /// <summary>Lists the models of unfinished federated jobs. Their datasets are protected by holds.</summary>
 internal sealed class FederatedJobUsages(IGrainFactory grains) : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.OtherJobs;
+
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
         foreach (

@@ -9,6 +9,8 @@ namespace OrleansMl.Labeling.Lifecycle;
 /// <summary>Lists the datasets and models that labelings' documents name.</summary>
 internal sealed class LabelingUsages(IGrainFactory grains) : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.Documents;
+
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
         foreach (var labeling in await scan.ReadAsync<LabelingSummary>(CatalogKinds.Labeling))

@@ -11,6 +11,8 @@ namespace OrleansMl.Learners.Lifecycle;
 /// <summary>Lists the models that learners correct.</summary>
 internal sealed class LearnerUsages(IConsumerGroups groups, LearnerVersions learners) : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.Consumers;
+
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
         foreach (var group in await groups.ListAsync(topic: null, scan.Token))

@@ -61,6 +61,7 @@ internal sealed class ResourceUsers(IEnumerable<UsageSource> sources, IProjects 
     public Task<IReadOnlyList<ResourceUsage>> ListDirectAsync(ClusterScan scan) =>
         scan.OnceAsync<IReadOnlyList<ResourceUsage>>("direct usages", async () =>
             await sources
+                .OrderBy(source => source.Order)
                 .ToAsyncEnumerable()
                 .SelectMany(source => source.ListAsync(scan))
                 .ToListAsync(scan.Token)

@@ -3,6 +3,8 @@ namespace OrleansMl.Services.Deletion.Planning;
 /// <summary>Lists what the resources of one subject refer to. Deletion and the effects of a change ask every source.</summary>
 internal abstract class UsageSource
 {
+    public abstract UsageOrder Order { get; }
+
     /// <summary>Lists the references in all projects.</summary>
     public virtual IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan) =>
         AsyncEnumerable.Empty<ResourceUsage>();

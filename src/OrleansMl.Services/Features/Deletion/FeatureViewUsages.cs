@@ -9,6 +9,8 @@ namespace OrleansMl.Services.Features.Deletion;
 /// <summary>Lists the sources of feature views.</summary>
 internal sealed class FeatureViewUsages(IGrainFactory grains) : UsageSource
 {
+    public override UsageOrder Order => UsageOrder.FeatureViews;
+
     // A view keeps an older version only if something was derived from it, so all its versions count.
     public override async IAsyncEnumerable<ResourceUsage> ListAsync(ClusterScan scan)
     {
