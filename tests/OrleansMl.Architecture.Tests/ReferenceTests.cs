@@ -46,6 +46,25 @@ public sealed class ReferenceTests
         );
     }
 
+    // The gateway's tests check the access, audit and description of only those routes that their list has.
+    [Theory]
+    [InlineData("src/OrleansMl.Hosting/ProductModules.cs")]
+    [InlineData("tests/OrleansMl.Gateway.Tests/Operations/TestGateway.cs")]
+    [InlineData("tests/OrleansMl.Silo.Tests/Modules/MissingModuleTests.cs")]
+    public void Every_module_is_added_in(string path)
+    {
+        var source = File.ReadAllText(Path.Combine(SourceTree.Root, path));
+
+        Assert.All(House.Modules.Except(House.ModuleCores), module =>
+        {
+            var add = Assert.Single(
+                House.Load(module).GetExportedTypes().SelectMany(type => type.GetMethods()),
+                method => method.ReturnType.Name == "SiloModules"
+            );
+            Assert.Contains($".{add.Name}(", source);
+        });
+    }
+
     [Fact]
     public void The_project_reference_check_detects_a_violation() =>
         Assert.Equal(
