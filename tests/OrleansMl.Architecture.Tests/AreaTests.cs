@@ -3,7 +3,8 @@ namespace OrleansMl.Architecture.Tests;
 /// <summary>A project's areas are its top-level folders. Their dependencies must be acyclic, so that each can be read and moved independently. A module is one area.</summary>
 public sealed class AreaTests
 {
-    public static TheoryData<string> Projects => [.. House.Allowed.Keys.Except(Released).Except(House.Modules)];
+    public static TheoryData<string> Projects =>
+        [.. House.Allowed.Keys.Except(Released).Except(House.Modules)];
 
     // Their namespaces are public API.
     private static readonly string[] Released = ["OrleansMl.Contracts", "OrleansMl.Client"];
