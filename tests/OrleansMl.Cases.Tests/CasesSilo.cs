@@ -38,6 +38,13 @@ public sealed class CasesSilo : IAsyncLifetime
     public string Scratch(string name) =>
         Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "scratch")).FullName, name);
 
+    /// <summary>Lists the files of the artifact store.</summary>
+    public FileInfo[] ListStoredFiles() =>
+        new DirectoryInfo(Path.Combine(_folder, "data", "artifacts", "objects")).GetFiles(
+            "*",
+            SearchOption.AllDirectories
+        );
+
     /// <summary>Runs the command line as <c>oml ARGS</c> against the silo.</summary>
     public Task<OmlRun> Oml(params string[] args) => OmlAt(Http.BaseAddress?.ToString(), args);
 

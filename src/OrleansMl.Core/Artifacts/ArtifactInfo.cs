@@ -6,6 +6,6 @@ namespace OrleansMl.Core.Artifacts;
 /// <param name="StoredAt">When this store received the artifact. Garbage collection skips recent artifacts.</param>
 public sealed record ArtifactInfo(ArtifactId Id, long Bytes, DateTimeOffset StoredAt)
 {
-    /// <summary>The parts of a model file that is stored split; null for a file that is stored whole.</summary>
-    public ArtifactLayout? Layout { get; init; }
+    /// <summary>How the file is assembled from others; null if it is stored whole.</summary>
+    public IArtifactAssembly? Assembly { get; init; }
 }

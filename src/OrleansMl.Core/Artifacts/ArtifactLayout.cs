@@ -14,7 +14,7 @@ public sealed record ArtifactLayout(
     long Bytes,
     ArtifactId Remainder,
     IReadOnlyList<ArtifactPart> Parts
-)
+) : IArtifactAssembly
 {
     private const int BufferBytes = 1 << 20;
 
@@ -46,7 +46,7 @@ public sealed record ArtifactLayout(
         return new(id, file.Length, remainder, parts);
     }
 
-    /// <summary>Returns the distinct artifacts that hold the file's bytes, with their sizes.</summary>
+    /// <inheritdoc/>
     public IReadOnlyDictionary<ArtifactId, long> GetStoredFiles()
     {
         Dictionary<ArtifactId, long> files = new()
@@ -58,8 +58,7 @@ public sealed record ArtifactLayout(
         return files;
     }
 
-    /// <summary>Writes the whole file, which has at most <see cref="Bytes"/> bytes even if the layout is wrong.</summary>
-    /// <exception cref="ArtifactCorruptException">The result does not match <see cref="Id"/>.</exception>
+    /// <inheritdoc/>
     public async Task AssembleAsync(
         Func<ArtifactId, Task<Stream>> open,
         Stream target,

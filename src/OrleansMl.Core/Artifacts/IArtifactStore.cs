@@ -16,6 +16,16 @@ public interface IArtifactStore
     Task<ArtifactInfo> PutModelAsync(Stream file, CancellationToken cancellationToken) =>
         PutAsync(file, cancellationToken);
 
+    /// <summary>
+    /// Stores a seekable file like <see cref="PutAsync"/>. The store may keep only its difference from a similar artifact, which must be
+    /// referenced now, and which then lives as long as the file. So the file must not be a copy from which something was erased.
+    /// </summary>
+    Task<ArtifactInfo> PutChangedAsync(
+        Stream file,
+        ArtifactId original,
+        CancellationToken cancellationToken
+    ) => PutAsync(file, cancellationToken);
+
     /// <summary>Returns an artifact's metadata, or null if it is not in this store.</summary>
     Task<ArtifactInfo?> FindAsync(ArtifactId id, CancellationToken cancellationToken);
 

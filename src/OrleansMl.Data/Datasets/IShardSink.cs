@@ -10,4 +10,11 @@ internal interface IShardSink
         FileStream shard,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Stores a copy of a shard file that has all rows of a stored one, and differs little from it.</summary>
+    Task<(ArtifactId Id, long Bytes)> StoreChangedAsync(
+        FileStream shard,
+        ArtifactId original,
+        CancellationToken cancellationToken
+    ) => StoreAsync(shard, cancellationToken);
 }

@@ -65,10 +65,30 @@ internal sealed class ShardReader : IDatasetReader
         bool withLines = false
     )
     {
-        var decoded = Decode(path, columns, skip, take, withLines);
+        var rowBytes = 16L * columns.Count + columns.Sum(c => (long)ShardSchema.FixedLength(c));
+        var rows = (int)Math.Clamp(BatchBytes / Math.Max(1, rowBytes), 1, BatchRows);
+        var decoded = Decode(path, columns, skip, take, withLines, rows);
         return skip == 0 && take == long.MaxValue && !withLines
             ? SmallShards.Read(path, columns, decoded)
             : decoded;
+    }
+
+    /// <summary>Reads a shard in the batches in which it was written, so that writing them again gives the same bytes.</summary>
+    internal static IEnumerable<DatasetBatch> ReadRowGroups(
+        string path,
+        IReadOnlyList<DatasetColumn> columns,
+        bool withLines
+    ) => Decode(path, columns, 0, long.MaxValue, withLines, batchRows: null);
+
+    private static int FindLargestRowGroup(ParquetFileReader file)
+    {
+        var largest = 1L;
+        for (var g = 0; g < file.FileMetaData.NumRowGroups; g++)
+        {
+            using var group = file.RowGroup(g);
+            largest = Math.Max(largest, group.MetaData.NumRows);
+        }
+        return (int)largest;
     }
 
     private static IEnumerable<DatasetBatch> Decode(
@@ -76,15 +96,15 @@ internal sealed class ShardReader : IDatasetReader
         IReadOnlyList<DatasetColumn> columns,
         long skip,
         long take,
-        bool withLines
+        bool withLines,
+        int? batchRows
     )
     {
         using var file = new ParquetFileReader(path);
         var ordinals = columns.Select(c => Find(file, path, c)).ToArray();
         var split = Find(file, path, DatasetSplits.ColumnName, PhysicalType.Int32, 0);
         var lines = withLines ? FindLines(file) : null;
-        var rowBytes = 16L * columns.Count + columns.Sum(c => (long)ShardSchema.FixedLength(c));
-        var rows = (int)Math.Clamp(BatchBytes / Math.Max(1, rowBytes), 1, BatchRows);
+        var rows = batchRows ?? FindLargestRowGroup(file);
         // Full-batch buffers land on the large object heap, which costs more than reading a small file.
         var buffers = new ShardReadBuffers((int)Math.Clamp(file.FileMetaData.NumRows, 1, rows));
         for (var g = 0; g < file.FileMetaData.NumRowGroups && take > 0; g++)

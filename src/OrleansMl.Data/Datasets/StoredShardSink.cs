@@ -14,4 +14,14 @@ internal sealed class StoredShardSink(IArtifactStore store) : IShardSink
         var stored = await store.PutAsync(shard, cancellationToken);
         return (stored.Id, stored.Bytes);
     }
+
+    public async Task<(ArtifactId Id, long Bytes)> StoreChangedAsync(
+        FileStream shard,
+        ArtifactId original,
+        CancellationToken cancellationToken
+    )
+    {
+        var stored = await store.PutChangedAsync(shard, original, cancellationToken);
+        return (stored.Id, stored.Bytes);
+    }
 }

@@ -32,7 +32,8 @@ internal sealed class TableCache
     /// <summary>Returns the part of the cache for a job's table, after releasing the values of other datasets. Call it between jobs only.</summary>
     public TableCache For(TrainingJob job, TrainingPlan plan, MemoryBudget budget)
     {
-        var dataset = $"{job.Dataset.Id}\n{string.Join('\n', job.ShardPaths)}";
+        var dataset =
+            $"{job.Dataset.Id}\n{string.Join('\n', job.Dataset.Shards.Select(shard => shard.Artifact))}";
 
         // Decoded images are deleted with the job that wrote them.
         var isKept =

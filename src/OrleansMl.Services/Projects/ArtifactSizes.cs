@@ -67,9 +67,9 @@ public sealed class ArtifactSizes(Lazy<IArtifactStore> store)
             return parts;
 
         var found = await store.Value.FindAsync(artifact, cancellationToken);
-        if (found?.Layout is { } layout)
+        if (found?.Assembly is { } assembly)
         {
-            var storedFiles = layout.GetStoredFiles();
+            var storedFiles = assembly.GetStoredFiles();
             _parts[artifact] = storedFiles;
             return storedFiles;
         }

@@ -73,7 +73,11 @@ internal sealed partial class ModelLoader(
             check(memory);
 
         var sample = triesGpu ? await ReadSampleAsync(artifacts, record) : null;
-        using var parts = await FetchPartsAsync(artifacts, record, info?.Layout);
+        using var parts = await FetchPartsAsync(
+            artifacts,
+            record,
+            info?.Assembly as ArtifactLayout
+        );
         var file = await FetchAsync(artifacts, record, record.Onnx);
         LoadedModel? model = null;
         await _loads.WaitAsync();

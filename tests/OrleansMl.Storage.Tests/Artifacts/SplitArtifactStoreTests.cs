@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Protobuf;
 using OrleansMl.Storage.Artifacts;
 using OrleansMl.Storage.Artifacts.Splitting;
@@ -103,7 +104,7 @@ public sealed class SplitArtifactStoreTests(PostgresServer postgres, AzuriteServ
         var stored = await store.PutModelAsync(new MemoryStream(Model(head: 1)), Token);
         using (
             var part = await db.Get<ILocalArtifacts>()
-                .AcquireAsync(stored.Layout!.Parts[0].Id, Token)
+                .AcquireAsync(((ArtifactLayout)stored.Assembly!).Parts[0].Id, Token)
         )
         {
             File.Delete(part.Path);
@@ -116,6 +117,77 @@ public sealed class SplitArtifactStoreTests(PostgresServer postgres, AzuriteServ
 
         await store.PutModelAsync(new MemoryStream(Model(head: 2)), Token);
         Assert.Equal(Model(head: 1), await ReadAsync(store, stored.Id, range: null));
+    }
+
+    [Theory]
+    [InlineData(DatabaseProvider.Sqlite, ArtifactKind.Local)]
+    [InlineData(DatabaseProvider.PostgreSql, ArtifactKind.PostgreSql)]
+    public async Task A_changed_file_stores_its_difference_and_keeps_the_first_original_while_it_is_referenced(
+        DatabaseProvider provider,
+        ArtifactKind kind
+    )
+    {
+        await using var db = await TestDatabase.CreateAsync(provider, postgres);
+        db.Options.Artifacts.Kind = kind;
+        await using var silo = db.Build();
+        var store = silo.GetRequiredService<IArtifactStore>();
+        var references = silo.GetRequiredService<IArtifactReferences>();
+        var content = Model(head: 1);
+        var id = ArtifactId.Of(content);
+
+        using (new ArtifactWriteScope())
+        {
+            await store.PutAsync(new MemoryStream(content), Token);
+            for (var change = 1; change <= 3; change++)
+            {
+                content = [.. content[..(change << 20)], 7, .. content[(change << 20)..]];
+                var stored = await store.PutChangedAsync(new MemoryStream(content), id, Token);
+                id = ArtifactId.Of(content);
+                Assert.Equal((id, content.Length), (stored.Id, stored.Bytes));
+            }
+            await references.AddAsync("model/m@1", [id], Token);
+        }
+
+        Assert.InRange(await MeasureAsync(store), BaseBytes, content.Length + 5_000);
+        await CollectAsync(silo);
+        Assert.Equal(2, await store.ListAsync(Token).CountAsync(Token));
+        Assert.Equal(content, await ReadAsync(store, id, range: null));
+
+        await references.ReleaseAsync("model/m@1", Token);
+        await CollectAsync(silo);
+        Assert.Equal(0, await MeasureAsync(store));
+    }
+
+    [Fact]
+    public async Task A_changed_file_is_stored_whole_if_a_patch_would_be_large_unreadable_or_its_second()
+    {
+        await using var db = await TestDatabase.CreateAsync(DatabaseProvider.Sqlite, postgres);
+        var store = db.Get<SplitArtifactStore>();
+        var first = (await store.PutAsync(new MemoryStream(Model(head: 1)), Token)).Id;
+        var second = (await store.PutAsync(new MemoryStream(Model(head: 2)), Token)).Id;
+        var unrelated = new byte[HeadBytes];
+        new Random(9).NextBytes(unrelated);
+        using var upgrading = ActivatorUtilities.CreateInstance<SplitArtifactStore>(
+            db.Get<IServiceProvider>(),
+            store.Inner,
+            new OpenUpgrade()
+        );
+
+        Assert.True(await IsPatchedAsync(store, Model(head: 3), first));
+        Assert.False(await IsPatchedAsync(store, Model(head: 3), second));
+        Assert.False(await IsPatchedAsync(store, unrelated, first));
+        Assert.False(await IsPatchedAsync(upgrading, Model(head: 4), first));
+
+        static async Task<bool> IsPatchedAsync(
+            SplitArtifactStore store,
+            byte[] content,
+            ArtifactId original
+        )
+        {
+            var stored = await store.PutChangedAsync(new MemoryStream(content), original, Token);
+            Assert.Equal(content, await ReadAsync(store, stored.Id, range: null));
+            return stored.Assembly is not null;
+        }
     }
 
     /// <summary>A graph with two initializers, of which only the second depends on <paramref name="head"/>.</summary>
@@ -159,5 +231,12 @@ public sealed class SplitArtifactStoreTests(PostgresServer postgres, AzuriteServ
         using var copy = new MemoryStream();
         await content.CopyToAsync(copy, Token);
         return copy.ToArray();
+    }
+
+    private sealed class OpenUpgrade : IClusterUpgrade
+    {
+        public Task<bool> IsOpenAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+
+        public Task FinishAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -16,6 +16,9 @@ internal sealed class ResplitRun
     /// <summary>Smaller shards cost less to read than their statistics cost to store.</summary>
     private const int CachedShardsPerFullShard = 64;
 
+    /// <summary>A shard in which a larger fraction of the rows changes its split is stored whole, which is faster to read.</summary>
+    private const double MaxPatchedFraction = 0.25;
+
     /// <summary>Rows in time order put a boundary into one or two shards.</summary>
     private const int MaxExpectedRewrites = 4;
 
@@ -162,14 +165,14 @@ internal sealed class ResplitRun
         )
         {
             report.AddExisting(_shards[index], kept);
-            return new(Moves: false, IsCounted: kept != DatasetSplits.Train && !IsCached(index));
+            return new(MovedRows: 0, IsCounted: kept != DatasetSplits.Train && !IsCached(index));
         }
 
         var isCached = IsCached(index);
-        var moves = false;
+        var moved = 0L;
         var isCounted = false;
         await _files.ReadAsync(_shards[index], _keyColumns, Inspect);
-        return new(moves, isCounted);
+        return new(moved, isCounted);
 
         void Inspect(DatasetBatch batch)
         {
@@ -184,7 +187,7 @@ internal sealed class ResplitRun
                 else
                     report.AddExisting(time, before, split);
 
-                moves |= split != before;
+                moved += split == before ? 0 : 1;
                 isCounted |= Counts(before, split, isAdded, isCached);
             }
         }
@@ -200,7 +203,13 @@ internal sealed class ResplitRun
         var isAdded = index >= _existing;
         var isCached = IsCached(index);
         if (change.Moves)
-            _shards[index] = await _files.RewriteAsync([_shards[index]], _request.Schema, Relabel);
+            _shards[index] = await _files.RewriteAsync(
+                [_shards[index]],
+                _request.Schema,
+                Relabel,
+                isSmallChange: !isAdded
+                    && change.MovedRows <= MaxPatchedFraction * _shards[index].Rows
+            );
         else if (change.IsCounted)
             await _files.ReadAsync(_shards[index], _request.Schema, batch => Relabel(batch));
 
@@ -272,7 +281,10 @@ internal sealed class ResplitRun
             );
     }
 
-    /// <param name="Moves">Whether a row changes its split.</param>
+    /// <param name="MovedRows">The number of rows that change their split.</param>
     /// <param name="IsCounted">Whether a row must be read for the statistics.</param>
-    private readonly record struct Change(bool Moves, bool IsCounted);
+    private readonly record struct Change(long MovedRows, bool IsCounted)
+    {
+        public bool Moves => MovedRows > 0;
+    }
 }

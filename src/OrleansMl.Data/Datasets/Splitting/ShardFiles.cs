@@ -26,7 +26,7 @@ internal sealed class ShardFiles(
         await DedicatedThread.RunAsync(
             () =>
             {
-                foreach (var batch in Read(file.Path, columns, withLines: false))
+                foreach (var batch in Read(ShardReader.Read(file.Path, columns, 0, long.MaxValue)))
                     read(batch);
                 return shard;
             },
@@ -36,10 +36,12 @@ internal sealed class ShardFiles(
 
     /// <summary>Writes the rows of some shards to one file, and returns the first shard with that file.</summary>
     /// <param name="change">Changes each batch; null to copy the rows.</param>
+    /// <param name="isSmallChange">Whether to store the file as its difference from the first shard's.</param>
     public async Task<DatasetShard> RewriteAsync(
         IReadOnlyList<DatasetShard> shards,
         IReadOnlyList<DatasetColumn> schema,
-        Func<DatasetBatch, DatasetBatch>? change = null
+        Func<DatasetBatch, DatasetBatch>? change = null,
+        bool isSmallChange = false
     )
     {
         var path = Path.Combine(directory, "rewritten.parquet");
@@ -66,14 +68,16 @@ internal sealed class ShardFiles(
             1,
             FileOptions.Asynchronous | FileOptions.SequentialScan | FileOptions.DeleteOnClose
         );
-        var (id, bytes) = await sink.StoreAsync(file, cancellationToken);
+        var (id, bytes) = isSmallChange
+            ? await sink.StoreChangedAsync(file, shards[0].Artifact, cancellationToken)
+            : await sink.StoreAsync(file, cancellationToken);
         return shards[0] with { Artifact = id, Bytes = bytes };
 
         long Write(List<string> sources)
         {
             var withLines = sources.Exists(HasLines);
             var batches = sources
-                .SelectMany(source => Read(source, schema, withLines))
+                .SelectMany(source => Read(ShardReader.ReadRowGroups(source, schema, withLines)))
                 .Select(batch =>
                     withLines ? batch with { Lines = batch.Lines ?? new long[batch.Rows] } : batch
                 );
@@ -89,13 +93,9 @@ internal sealed class ShardFiles(
     private static bool HasLines(string path) =>
         ShardReader.Read(path, [], skip: 0, take: 1, withLines: true).First().Lines is not null;
 
-    private IEnumerable<DatasetBatch> Read(
-        string path,
-        IReadOnlyList<DatasetColumn> columns,
-        bool withLines
-    )
+    private IEnumerable<DatasetBatch> Read(IEnumerable<DatasetBatch> batches)
     {
-        foreach (var batch in ShardReader.Read(path, columns, 0, long.MaxValue, withLines))
+        foreach (var batch in batches)
         {
             cancellationToken.ThrowIfCancellationRequested();
             yield return batch;

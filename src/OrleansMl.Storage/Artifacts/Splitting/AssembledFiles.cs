@@ -10,20 +10,20 @@ internal sealed class AssembledFiles(IArtifactStore parts, LocalArtifactStore lo
     private readonly Dictionary<ArtifactId, Entry> _entries = [];
 
     public async Task<IArtifactLease> AcquireAsync(
-        ArtifactLayout layout,
+        IArtifactAssembly assembly,
         CancellationToken cancellationToken
     )
     {
         Entry? entry;
         lock (_lock)
         {
-            if (!_entries.TryGetValue(layout.Id, out entry))
+            if (!_entries.TryGetValue(assembly.Id, out entry))
             {
                 entry = new(
-                    layout.Id,
-                    Task.Run(() => AssembleAsync(layout), CancellationToken.None)
+                    assembly.Id,
+                    Task.Run(() => AssembleAsync(assembly), CancellationToken.None)
                 );
-                _entries[layout.Id] = entry;
+                _entries[assembly.Id] = entry;
             }
             entry.Readers++;
         }
@@ -40,13 +40,13 @@ internal sealed class AssembledFiles(IArtifactStore parts, LocalArtifactStore lo
     }
 
     // No single reader can cancel this. The returned handle keeps another process's sweep of crash leftovers away from the file.
-    private async Task<FileStream> AssembleAsync(ArtifactLayout layout)
+    private async Task<FileStream> AssembleAsync(IArtifactAssembly assembly)
     {
         var path = local.CreateTemporaryPath();
         try
         {
             await using (var target = File.Create(path))
-                await layout.AssembleAsync(
+                await assembly.AssembleAsync(
                     part => parts.OpenReadAsync(part, range: null, CancellationToken.None),
                     target,
                     CancellationToken.None

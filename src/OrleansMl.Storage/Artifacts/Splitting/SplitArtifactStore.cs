@@ -1,19 +1,24 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Storage.Artifacts.Splitting;
 
-/// <summary>Stores model files as parts in another store, and gives readers the whole files under their usual IDs. Thread-safe.</summary>
+/// <summary>
+/// Stores model files as parts in another store, and changed files as patches. Readers get the whole files under their usual IDs.
+/// Thread-safe.
+/// </summary>
 /// <remarks>
-/// Every part is stored again with each file, which resets its age and marks it as pending, and a reference to a file counts for its
+/// Every part but a patch's base is stored again with each file, which resets its age and marks it as pending, and a reference to a file counts for its
 /// parts. A part therefore has the protection that the whole file would have. Listing and deleting see only the parts, so nothing but
 /// garbage collection removes a split file.
 /// </remarks>
 internal sealed class SplitArtifactStore(
     IArtifactStore inner,
     LocalArtifactStore local,
-    SqlArtifactLayouts layouts
+    SqlArtifactLayouts layouts,
+    IClusterUpgrade upgrade
 ) : IArtifactStore, ILocalArtifacts, IArtifactExpiry, IArtifactStoreHealth, IDisposable
 {
     private const int ConcurrentLookups = 16;
@@ -44,6 +49,23 @@ internal sealed class SplitArtifactStore(
             await using var part = new RangesStream(file, ranges);
             return (await inner.PutAsync(part, cancellationToken)).Id;
         }
+    }
+
+    public async Task<ArtifactInfo> PutChangedAsync(
+        Stream file,
+        ArtifactId original,
+        CancellationToken cancellationToken
+    )
+    {
+        // The previous release cannot apply a patch.
+        if (
+            !await upgrade.IsOpenAsync(cancellationToken)
+            && await TryPatchAsync(file, original, cancellationToken) is { } patched
+        )
+            return patched;
+
+        file.Position = 0;
+        return await inner.PutAsync(file, cancellationToken);
     }
 
     public async Task<ArtifactInfo?> FindAsync(ArtifactId id, CancellationToken cancellationToken)
@@ -114,6 +136,38 @@ internal sealed class SplitArtifactStore(
     // The parts may be on this silo although a peer or the remote store cannot be asked for the whole file.
     private static bool MayBeSplit(Exception error) => error is IOException or UnavailableException;
 
+    private async Task<ArtifactInfo?> TryPatchAsync(
+        Stream file,
+        ArtifactId original,
+        CancellationToken cancellationToken
+    )
+    {
+        // A base is always a whole file, so a read applies one patch however often the file has changed.
+        var basis = await layouts.FindAsync(original, cancellationToken)
+            is { Assembly: ArtifactPatch earlier }
+            ? earlier.Base.Id
+            : original;
+        if (await inner.FindAsync(basis, cancellationToken) is null)
+            return null;
+
+        using var lease = await ((ILocalArtifacts)inner).AcquireAsync(basis, cancellationToken);
+        await using var content = lease.OpenRead();
+        if (
+            Math.Max(file.Length, content.Length) > ArtifactPatch.MaxBytes
+            || await ArtifactPatch.CompareAsync(file, content, cancellationToken)
+                is not var (id, difference)
+            || id == basis
+        )
+            return null;
+
+        using var bytes = new MemoryStream(difference);
+        var stored = await inner.PutAsync(bytes, cancellationToken);
+        return await layouts.TryPutAsync(
+            new(id, file.Length, (basis, content.Length), (stored.Id, stored.Bytes)),
+            cancellationToken
+        );
+    }
+
     // Whole files come first, so that reading them does not need the database.
     private async Task<T> ReadAsync<T>(
         ArtifactId id,
@@ -128,10 +182,10 @@ internal sealed class SplitArtifactStore(
         }
         catch (Exception error) when (MayBeSplit(error))
         {
-            if (await layouts.FindAsync(id, cancellationToken) is not { Layout: { } layout })
+            if (await layouts.FindAsync(id, cancellationToken) is not { Assembly: { } assembly })
                 throw;
 
-            var lease = await _assembled.AcquireAsync(layout, cancellationToken);
+            var lease = await _assembled.AcquireAsync(assembly, cancellationToken);
             try
             {
                 return readAssembled(lease);
@@ -149,10 +203,10 @@ internal sealed class SplitArtifactStore(
         CancellationToken cancellationToken
     )
     {
-        if (await layouts.FindAsync(id, cancellationToken) is not { Layout: { } layout } info)
+        if (await layouts.FindAsync(id, cancellationToken) is not { Assembly: { } assembly } info)
             return null;
 
-        foreach (var batch in layout.GetStoredFiles().Keys.Chunk(ConcurrentLookups))
+        foreach (var batch in assembly.GetStoredFiles().Keys.Chunk(ConcurrentLookups))
         {
             var found = await Task.WhenAll(
                 batch.Select(part => inner.FindAsync(part, cancellationToken))
