@@ -18,6 +18,7 @@ JOBS = list(dict.fromkeys([*jobs.NEEDS, *increments.JOBS]))
 SPLITS = ["hash", "time"]
 CLUSTERS = ["1", "2", "4", "killed"]
 MAX_SHARED_ROWS = 4_000_000
+WARM_UP_ROWS = 1_000_000
 OUTPUT = ROOT / "artifacts/bench"
 
 
@@ -34,6 +35,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument(
         "--shared-rows", type=int, help=f"of `silos`; default: the largest size, to {MAX_SHARED_ROWS:,}"
     )
+    parser.add_argument("--warm-up-rows", type=int, default=WARM_UP_ROWS, help="of `silos`: an unmeasured round")
     parser.add_argument("--set", nargs="+", default=[], metavar="OPTION=VALUE", help="settings for the silos")
     parser.add_argument("--checkout", type=Path, default=ROOT, help="another built checkout whose silos run")
     parser.set_defaults(logs=OUTPUT / "scale-logs")

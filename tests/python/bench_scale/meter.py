@@ -12,7 +12,7 @@ from pathlib import Path
 TICKS = os.sysconf("SC_CLK_TCK")
 MIB = 2**20
 SAMPLE_SECONDS = 0.125
-SAMPLES_PER_INTERVAL = 4
+INTERVAL_SECONDS = 0.5
 WORKING_CORES = 0.1
 QUIET_SECONDS = 0.5
 QUIET_INTERVALS = 2
@@ -27,6 +27,7 @@ class Reading:
     written: int = 0
     silo_memory: int = 0
     worker_memory: int = 0
+    compiling: float = 0
 
     @property
     def cpu(self) -> float:
@@ -51,6 +52,10 @@ class Cost:
     written_mib: float
     background_cpu: float
     """What the job started but did not wait for, such as a new model version's report."""
+    compiling_cpu: float
+    database_cpu: float
+    client_cpu: float
+    """That of `oml`, and of this process with its sampling."""
 
 
 def read_stat(folder: Path) -> list[str]:
@@ -67,7 +72,7 @@ def seconds_of(ticks: list[str]) -> float:
 
 
 class Probe:
-    """Reads one silo. After the silo's death, it repeats the last reading."""
+    """Reads a silo or a database, with its child processes. After its death, it repeats the last reading."""
 
     def __init__(self, process: int) -> None:
         self._folder = Path(f"/proc/{process}")
@@ -79,8 +84,10 @@ class Probe:
         with contextlib.suppress(OSError):
             workers = self._list_workers()
             own = read_stat(self._folder)
+            compiling = self._read_compiling()
             self._last = Reading(
-                silo_cpu=seconds_of(own[11:13]) - self._read_compiling(),
+                compiling=compiling,
+                silo_cpu=seconds_of(own[11:13]) - compiling,
                 worker_cpu=seconds_of(own[13:15]) + sum(seconds_of(read_stat(each)[11:15]) for each in workers),
                 written=sum(read_number(each / "io", "write_bytes") for each in [self._folder, *workers]),
                 silo_memory=1024 * read_number(self._folder / "status", "RssAnon"),
@@ -107,7 +114,9 @@ class Probe:
 
 
 class Meter:
-    def __init__(self, processes: list[int]) -> None:
+    def __init__(self, processes: list[int], database: int | None = None, period: float = SAMPLE_SECONDS) -> None:
+        self._database = Probe(database) if database else None
+        self._period = period
         self._probes = [Probe(process) for process in processes]
         self._idle_cores = 0.0
 
@@ -119,14 +128,16 @@ class Meter:
 
     def measure(self, job: Callable[[], object], on_progress: Callable[[float], None] | None = None) -> Cost:
         """Runs a job, and waits until the silos are quiet. `on_progress` receives the CPU time so far."""
+        database, client = self._read_database(), sum(os.times()[:4])
         samples = self._sample(job, on_progress)
+        database, client = self._read_database() - database, sum(os.times()[:4]) - client
         (began, first), (ended, last) = samples[0], samples[-1]
         settled = self._settle()
 
         by_silo = self._cpu_by_silo(samples[0], samples[-1])
         working = [
             sum(cpu > WORKING_CORES * (end[0] - start[0]) for cpu in self._cpu_by_silo(start, end))
-            for start, end in itertools.pairwise(samples[::SAMPLES_PER_INTERVAL])
+            for start, end in itertools.pairwise(samples[:: round(INTERVAL_SECONDS / self._period)])
         ]
         readings = [reading for _, each in samples for reading in each]
         return Cost(
@@ -139,7 +150,17 @@ class Meter:
             worker_mib=max(each.worker_memory for each in readings) / MIB,
             written_mib=(sum(each.written for each in last) - sum(each.written for each in first)) / MIB,
             background_cpu=sum(self._cpu_by_silo(samples[-1], settled)),
+            compiling_cpu=self._compiling(samples[0], samples[-1]),
+            database_cpu=database,
+            client_cpu=client,
         )
+
+    def _read_database(self) -> float:
+        return self._database.read().cpu if self._database else 0
+
+    @staticmethod
+    def _compiling(start: Sample, end: Sample) -> float:
+        return sum(after.compiling - before.compiling for before, after in zip(start[1], end[1], strict=True))
 
     def _read(self) -> Sample:
         return time.monotonic(), [probe.read() for probe in self._probes]
@@ -152,7 +173,7 @@ class Meter:
         samples, ended = [self._read()], threading.Event()
 
         def keep_sampling() -> None:
-            while not ended.wait(SAMPLE_SECONDS):
+            while not ended.wait(self._period):
                 samples.append(self._read())
                 if on_progress:
                     on_progress(sum(self._cpu_by_silo(samples[0], samples[-1])))
@@ -169,7 +190,9 @@ class Meter:
     def _settle(self) -> Sample:
         deadline, quiet = time.monotonic() + MAX_SETTLING_SECONDS, 0
         while quiet < QUIET_INTERVALS and time.monotonic() < deadline:
-            samples = self._sample(lambda: time.sleep(QUIET_SECONDS))
-            is_quiet = max(self._cpu_by_silo(samples[0], samples[-1])) < WORKING_CORES * QUIET_SECONDS
+            database = self._read_database()
+            first, *_, last = self._sample(lambda: time.sleep(QUIET_SECONDS))
+            used = [*self._cpu_by_silo(first, last), self._compiling(first, last), self._read_database() - database]
+            is_quiet = max(used) < WORKING_CORES * QUIET_SECONDS
             quiet = quiet + 1 if is_quiet else 0
         return self._read()

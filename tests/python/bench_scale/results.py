@@ -14,7 +14,7 @@ class Results:
 
     def add(self, part: str, job: str, rows: int, cost: Cost, **more) -> None:
         self.measurements.append({"part": part, "job": job, "rows": rows} | asdict(cost) | more)
-        print(f"{part}: {job}, {rows:,} rows: {cost.cpu:.2f} CPU seconds", flush=True)
+        print(f"{part}: {job}, {rows:,} rows: {cost.cpu:.2f} CPU seconds in {cost.elapsed:.2f} s", flush=True)
 
     def at_most(self, goal: str, value: float, limit: float) -> None:
         self.goals.append({"goal": goal, "value": value, "limit": f"at most {limit:g}", "met": value <= limit})
@@ -28,7 +28,7 @@ class Results:
             if "silos" in table:
                 table["cpu_by_silo"] = [" ".join(f"{cpu:.1f}" for cpu in each) for each in table.cpu_by_silo]
             else:
-                table = table.drop(columns=["cpu_by_silo", "overlap"])
+                table = table.drop(columns=["cpu_by_silo", "overlap", "database_cpu"])
             print(f"\n{part}\n{table.round(3).to_string(index=False, na_rep='')}")
         if self.goals:
             print(f"\n{pd.DataFrame(self.goals).round(2).to_string(index=False)}")

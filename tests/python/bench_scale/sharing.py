@@ -9,15 +9,19 @@ from soak_lifecycle.cluster import Cluster
 from .meter import Cost
 from .results import Results
 from .steps import Steps, start, start_meter
-from .table import Table
+from .table import KEY, TIME, Table
 
 JOBS = ["import", "training-set", "scoring"]
 FILES = 16
 MODEL_ROWS = 60_000
+# A method is compiled again after 30 and 60 calls, which delays a job on a pinned silo. Many small files and shards
+# take the code that runs once for each past that, on every silo.
+PIECES = 160
 # More than OrleansMl:Shards:MinSharedRows, so that every silo takes part.
-WARM_UP_ROWS = 400_000
-MAX_BUSIER = 0.62
-MIN_OVERLAP = 0.5
+PIECES_ROWS = 320_000
+# The sampling takes its time from the silos' cores.
+SAMPLE_SECONDS = 0.5
+MIN_GAIN_OF_TWO = 1.6
 MAX_TOTAL_OF_FOUR = 1.25
 # Repeating all that the killed silo did would add 0.35, and starting again 0.7.
 KILLED_AFTER = 0.7
@@ -27,7 +31,7 @@ MAX_TOTAL_WITH_KILL = 1.2
 @dataclass(frozen=True)
 class Outcome:
     cost: Cost
-    digest: str | None
+    shards: list[str] | None
 
 
 def plan(steps: Steps, table: Table, model: str | None, jobs: list[str]) -> dict[str, tuple[Callable, str | None]]:
@@ -48,7 +52,16 @@ def warm_up(options, cluster: Cluster) -> str | None:
         small.import_files([Table(options.data, MODEL_ROWS).file()])
         small.train()
 
-    table = Table(options.data, WARM_UP_ROWS)
+    pieces = Steps(cluster, "pieces")
+    pieces.import_files(Table(options.data, PIECES_ROWS).files(PIECES))
+    if "scoring" in options.jobs:
+        pieces.score(model=small.model, keep=[KEY, TIME], chunk_rows=PIECES_ROWS // PIECES)
+    if "training-set" in options.jobs:
+        pieces.create_view()
+        pieces.join(pieces.scored if "scoring" in options.jobs else None)
+
+    # One more row makes it another table, because a store takes another path for a file that it has.
+    table = Table(options.data, options.warm_up_rows + 1)
     for action, _ in plan(Steps(cluster, "warm-up"), table, small.model, options.jobs).values():
         action()
     return small.model
@@ -67,7 +80,7 @@ def run(options, silos: int, undisturbed: dict[str, Outcome] | None = None) -> d
     outcomes = {}
     with start(options, silos) as cluster:
         model = warm_up(options, cluster)
-        meter = start_meter(cluster)
+        meter = start_meter(cluster, SAMPLE_SECONDS)
         steps = Steps(cluster, "events")
         table = Table(options.data, options.shared_rows, options.random_order)
         for job, (action, dataset) in plan(steps, table, model, options.jobs).items():
@@ -75,11 +88,11 @@ def run(options, silos: int, undisturbed: dict[str, Outcome] | None = None) -> d
             cost = meter.measure(
                 action, kill_after(cluster, KILLED_AFTER * undisturbed[job].cost.cpu) if kills else None
             )
-            outcomes[job] = Outcome(cost, dataset and steps.digest(dataset))
+            outcomes[job] = Outcome(cost, dataset and steps.list_shards(dataset))
             if kills:
                 assert len(cluster.process_ids) < silos, f"{job} ended before the silo was killed"
                 cluster.start_missing()
-                meter = start_meter(cluster)
+                meter = start_meter(cluster, SAMPLE_SECONDS)
     return outcomes
 
 
@@ -94,12 +107,12 @@ def measure(options, results: Results) -> None:
     for job in (each for each in JOBS if each in options.jobs):
         cpu = alone[job].cost.cpu
         if two := runs.get("2"):
-            results.at_most(f"{job}: the busier of 2 silos", max(two[job].cost.cpu_by_silo) / cpu, MAX_BUSIER)
-            results.at_least(f"{job}: fraction of the time in which both work", two[job].cost.overlap, MIN_OVERLAP)
+            gain = alone[job].cost.elapsed / two[job].cost.elapsed
+            results.at_least(f"{job}: elapsed time of 1 silo over that of 2", gain, MIN_GAIN_OF_TWO)
         if four := runs.get("4"):
             results.at_most(f"{job}: 4 silos together", four[job].cost.cpu / cpu, MAX_TOTAL_OF_FOUR)
         if killed := runs.get("killed"):
             ratio = killed[job].cost.cpu / (two or alone)[job].cost.cpu
             results.at_most(f"{job}: with a killed silo, over without", ratio, MAX_TOTAL_WITH_KILL)
-        different = sum(outcomes[job].digest != alone[job].digest for outcomes in runs.values())
+        different = sum(outcomes[job].shards != alone[job].shards for outcomes in runs.values())
         results.at_most(f"{job}: results that differ from one silo's", different, 0)

@@ -1,6 +1,5 @@
 """Silos with default settings, and the jobs that a user runs on them."""
 
-import hashlib
 import json
 import os
 import tempfile
@@ -8,14 +7,12 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-import pandas as pd
-import pyarrow.parquet as pq
 from silos import Silo
 from soak_lifecycle.cluster import Cluster
 
 import orleansml
 
-from .meter import Meter
+from .meter import SAMPLE_SECONDS, Meter
 from .table import AMOUNT, KEY, TARGET, TIME, WINDOW_DAYS
 
 WINDOW = {"value": AMOUNT, "window": f"{WINDOW_DAYS}d"}
@@ -47,8 +44,8 @@ def start(options, silos: int | None = None) -> Iterator[Cluster]:
         yield cluster
 
 
-def start_meter(cluster: Cluster) -> Meter:
-    meter = Meter(cluster.process_ids)
+def start_meter(cluster: Cluster, period: float = SAMPLE_SECONDS) -> Meter:
+    meter = Meter(cluster.process_ids, cluster.database_process_id, period)
     meter.measure_idle()
     return meter
 
@@ -79,8 +76,8 @@ class Steps:
     def refresh_view(self) -> None:
         self._silo.oml("feature-view", "publish", self.name)
 
-    def join(self) -> None:
-        self._client.training_set(self.joined, self.name, [self.name], time=TIME, progress=False)
+    def join(self, rows: str | None = None) -> None:
+        self._client.training_set(self.joined, rows or self.name, [self.name], time=TIME, progress=False)
 
     def train(self, **keys) -> None:
         config = {
@@ -108,12 +105,6 @@ class Steps:
             done = self._silo.oml("job", "create", file.name, "--follow", "--json")
         return json.loads(done.stdout.splitlines()[-1])["rowsDone"]
 
-    def digest(self, dataset: str) -> str:
-        """Hashes a dataset's rows and splits in order, however they are divided into shards."""
-        digest = hashlib.sha256()
-        with tempfile.TemporaryDirectory() as folder:
-            file = Path(folder) / "rows.parquet"
-            self._silo.oml("dataset", "export", dataset, file, "--split-column", "split")
-            for batch in pq.ParquetFile(file).iter_batches():
-                digest.update(pd.util.hash_pandas_object(batch.to_pandas(), index=False).to_numpy().tobytes())
-        return digest.hexdigest()
+    def list_shards(self, dataset: str) -> list[str]:
+        """Returns the hashes of a dataset's files, which hold its rows and splits."""
+        return [shard["artifact"] for shard in self._client.get_dataset(dataset).raw["shards"]]

@@ -49,6 +49,11 @@ class Cluster:
     def process_ids(self) -> list[int]:
         return [process.pid for process in self._processes.values()]
 
+    @property
+    def database_process_id(self) -> int | None:
+        """PostgreSQL's main process, whose children do its work."""
+        return int(self._find_database_lock().read_text().split()[0]) if self._database else None
+
     def folder_of(self, silo: int) -> Path:
         return self._data / f"silo-{silo}"
 
@@ -89,13 +94,14 @@ class Cluster:
         # PostgreSQL may run as another user.
         self._data.chmod(0o755)
         cleanup.callback(self._run, "postgres", "stop", self._data / "postgres")
-        self._settings |= {
+        defaults = {
             "Silo:ClusterId": "lifecycle",
             "Silo:AdvertisedAddress": "127.0.0.1",
             "Silo:SiloPort": "0",
             "Storage:Database:Provider": "PostgreSql",
             "Storage:Artifacts:Kind": "PostgreSql",
         }
+        self._settings = defaults | self._settings
         return self.start_database()
 
     def start_database(self) -> str:
@@ -103,9 +109,13 @@ class Cluster:
 
     def crash_database(self) -> None:
         """Ends PostgreSQL without a checkpoint, so that its next start recovers from the log."""
-        (lock,) = (self._data / "postgres").rglob("postmaster.pid")
+        lock = self._find_database_lock()
         os.kill(int(lock.read_text().split()[0]), signal.SIGQUIT)
         wait_for("PostgreSQL to exit", lambda: not lock.exists())
+
+    def _find_database_lock(self) -> Path:
+        (lock,) = (self._data / "postgres").rglob("postmaster.pid")
+        return lock
 
     def start_missing(self) -> None:
         missing = [silo for silo in range(len(self.urls)) if silo not in self._processes]
