@@ -7,6 +7,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
 
@@ -14,6 +15,9 @@ namespace OrleansMl.Gateway.Datasets;
 internal static class MultipartUpload
 {
     private const string OptionsField = "options";
+
+    // The files that are still on their way to the store while the next one is received.
+    private const int MaxSaving = 2;
 
     // Allowance for part headers, boundaries and options.
     private const long Overhead = 8L << 20;
@@ -73,10 +77,11 @@ internal static class MultipartUpload
             throw TooLarge(limits);
         RequestBodies.LiftServerLimit(context);
         spool.RequireSpace(request.ContentLength ?? 0);
-        var files = new List<ImportFile>();
+        var files = new List<Task<ImportFile>>();
         DatasetImportOptions? options = null;
         var fields = new List<(string Key, string Value)>();
         long total = 0;
+        await using var saving = new OverlappedTasks(MaxSaving);
         await MultipartParts.ReadAsync(context, ReadPartAsync);
         if (files.Count == 0)
             throw RequestException.Invalid(
@@ -88,7 +93,7 @@ internal static class MultipartUpload
         return new ImportSpec
         {
             Dataset = dataset,
-            Files = files,
+            Files = await Task.WhenAll(files),
             Options = options,
         };
 
@@ -103,13 +108,15 @@ internal static class MultipartUpload
                     throw RequestException.Invalid(
                         $"The upload exceeds the limit of {limits.MaxUploadFiles} files ({GatewayOptions.Section}:{nameof(limits.MaxUploadFiles)})."
                     );
-                await using var upload = new UploadStream(
+                var upload = new UploadStream(
                     section.Body,
                     spool,
                     limits.MaxUploadBytes - total,
                     () => TooLarge(limits)
                 );
-                files.Add(await save(MultipartParts.PartitionedName(disposition), upload));
+                files.Add(save(MultipartParts.PartitionedName(disposition), upload));
+                await await Task.WhenAny(files[^1], upload.Ended);
+                await saving.AddAsync(files[^1]);
                 total += upload.Position;
             }
             else if (

@@ -8,8 +8,14 @@ internal sealed class UploadStream(Stream body, Spool spool, long limit, Func<Ex
     : Stream
 {
     private const long CheckSpaceEvery = 64L << 20;
+    private readonly TaskCompletionSource _ended = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
     private long _nextCheck = CheckSpaceEvery;
     private long _total;
+
+    /// <summary>Completes once the whole upload has been read, after which this stream no longer uses the body.</summary>
+    public Task Ended => _ended.Task;
 
     public override bool CanRead => true;
 
@@ -30,6 +36,9 @@ internal sealed class UploadStream(Stream body, Spool spool, long limit, Func<Ex
         CancellationToken cancellationToken = default
     )
     {
+        if (Ended.IsCompleted)
+            return 0;
+
         var filled = await body.ReadAtLeastAsync(
             buffer,
             buffer.Length,
@@ -44,6 +53,8 @@ internal sealed class UploadStream(Stream body, Spool spool, long limit, Func<Ex
             spool.RequireSpace(CheckSpaceEvery);
             _nextCheck += CheckSpaceEvery;
         }
+        if (filled < buffer.Length)
+            _ended.SetResult();
         return filled;
     }
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using static System.FormattableString;
 
 namespace OrleansMl.Storage.Artifacts;
@@ -94,7 +95,12 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
                 await WriteAsync(file, buffer.AsMemory(0, read), written, cancellationToken);
                 written += read;
             }
-            Writing(() => Seal(file, path), written);
+
+            // Flushing megabytes takes long, and the thread pool of a silo with one core may have no other thread.
+            if (written < BufferBytes)
+                Flush();
+            else
+                await DedicatedThread.RunAsync(Flush, cancellationToken);
             return new StagedArtifact(
                 this,
                 path,
@@ -113,6 +119,8 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         {
             ArrayPool<byte>.Shared.Return(buffer);
         }
+
+        void Flush() => Writing(() => Seal(file, path), written);
     }
 
     public Task<ArtifactInfo?> FindAsync(ArtifactId id, CancellationToken cancellationToken) =>

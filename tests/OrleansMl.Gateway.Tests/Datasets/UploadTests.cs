@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Datasets;
@@ -58,6 +59,33 @@ public sealed class UploadTests(GatewayCluster cluster)
         Assert.Null(request.AppendTo);
         Assert.Null(cluster.World.Commits["up-ok-1"].AppendTo);
         Assert.Empty(gateway.SpooledFiles);
+    }
+
+    [Fact]
+    public async Task A_file_is_received_while_the_one_before_it_is_being_stored_and_both_keep_their_order()
+    {
+        await using var gateway = await TestGateway.StartAsync(cluster);
+        var second = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // The store is shared, so only these two files are affected.
+        gateway.Artifacts.OnReceived = id =>
+        {
+            if (id == ArtifactId.Of("overlap\n2\n"u8))
+                second.TrySetResult();
+            return id == ArtifactId.Of("overlap\n1\n"u8) ? second.Task : Task.CompletedTask;
+        };
+
+        await gateway.SendAsync<DatasetManifest>(
+            HttpMethod.Post,
+            "/api/v1/datasets/up-overlap/import",
+            Form(null, ("a.csv", "overlap\n1\n"), ("b.csv", "overlap\n2\n")),
+            201
+        );
+
+        Assert.Equal(
+            ["a.csv", "b.csv"],
+            gateway.Importer.Requests["up-overlap"].Files.Select(file => file.Name)
+        );
     }
 
     [Fact]

@@ -118,6 +118,27 @@ public sealed class ShardJobsTests
         );
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_silo_computes_its_next_shards_while_a_result_is_being_stored(bool onHelper)
+    {
+        await using var world = await StartAsync();
+        var third = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        world.Files.Patience = () => third.Task;
+        _log.Before = async (_, isHelper, stop) =>
+        {
+            if (isHelper != onHelper)
+                await third.Task.WaitAsync(stop);
+            else if (_log.Finished.Count == 2)
+                third.TrySetResult();
+        };
+
+        var squares = await RunAsync(world, "job", "{ from: 1, count: 20 }");
+
+        Assert.Equal(Enumerable.Range(1, 20).Select(n => n * n), squares);
+    }
+
     [Fact]
     public async Task A_silo_that_serves_predictions_leaves_half_its_cores_to_them()
     {

@@ -24,6 +24,9 @@ public sealed class FolderArtifacts(TimeProvider? time = null)
     /// <summary>Awaited by each write.</summary>
     public Func<Task>? Patience { get; set; }
 
+    /// <summary>Awaited by each write once it has read its content.</summary>
+    public Func<ArtifactId, Task>? OnReceived { get; set; }
+
     /// <summary>How often an artifact was asked for as a file.</summary>
     public ConcurrentDictionary<ArtifactId, int> Reads { get; } = new();
 
@@ -68,7 +71,9 @@ public sealed class FolderArtifacts(TimeProvider? time = null)
         {
             await using (var file = File.Create(part))
                 await content.CopyToAsync(file, cancellationToken);
-            return Keep(await HashAsync(part, cancellationToken), new FileInfo(part).Length, part);
+            var id = await HashAsync(part, cancellationToken);
+            await (OnReceived?.Invoke(id) ?? Task.CompletedTask);
+            return Keep(id, new FileInfo(part).Length, part);
         }
         finally
         {

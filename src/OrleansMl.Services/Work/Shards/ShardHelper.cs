@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Work.Shards;
 
@@ -35,21 +36,36 @@ internal sealed class ShardHelper<TWork, TJob, TShard, TResult>(
         async Task<int> RunLaneAsync()
         {
             var count = 0;
-            while (await lanes.RunAsync(RunNextAsync, stop))
+            await using var finishing = new OverlappedTasks(ShardLanes.MaxFinishing);
+            while (await lanes.RunAsync(ComputeNextAsync, stop) is var (taken, result))
+            {
+                await finishing.AddAsync(FinishAsync(taken, result));
+                if (!result.IsCompletedSuccessfully)
+                    break;
                 count++;
+            }
             return count;
         }
 
-        async Task<bool> RunNextAsync()
+        async Task<(ShardAssignment, Task<TResult>)?> ComputeNextAsync()
         {
             if (await leader.TakeAsync(queue, stop) is not { } taken)
-                return false;
+                return null;
 
+            var result = ComputeAsync(taken);
+            await ((Task)result).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return (taken, result);
+        }
+
+        async Task<TResult> ComputeAsync(ShardAssignment taken) =>
+            await worker.RunAsync(FromJson<TShard>(taken.Shard), stop);
+
+        async Task FinishAsync(ShardAssignment taken, Task<TResult> result)
+        {
             ArtifactId? stored = null;
             try
             {
-                var result = await worker.RunAsync(FromJson<TShard>(taken.Shard), stop);
-                stored = await cache.WriteAsync(job.CachePrefix, taken.Hash, result, stop);
+                stored = await cache.WriteAsync(job.CachePrefix, taken.Hash, await result, stop);
             }
             catch (InvalidInputException)
             {
@@ -59,7 +75,6 @@ internal sealed class ShardHelper<TWork, TJob, TShard, TResult>(
             {
                 await leader.FinishAsync(queue, taken.Index, stored, CancellationToken.None);
             }
-            return stored is not null;
         }
     }
 

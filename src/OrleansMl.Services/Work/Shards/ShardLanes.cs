@@ -9,6 +9,9 @@ public sealed class ShardLanes(TimeProvider time)
     /// <summary>The priority of the predictions of jobs. It exceeds any model's number of levels and so maps to the lowest.</summary>
     public const int BulkPriority = 100;
 
+    /// <summary>The most results that are being stored or fetched while a lane computes its next shard.</summary>
+    internal const int MaxFinishing = 4;
+
     private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Work.Shards;
 
@@ -83,7 +84,9 @@ internal sealed class ShardRun<TJob, TShard, TResult>(
             if (await cache.ReadAsync<TResult>(id, cancellationToken) is { } stored)
                 return stored;
         }
-        return (await ComputeAsync(index, cancellationToken)).Result!;
+        return (
+            await StoreAsync(index, ComputeAsync(index, cancellationToken), cancellationToken)
+        ).Result!;
     }
 
     public void Dispose()
@@ -93,27 +96,49 @@ internal sealed class ShardRun<TJob, TShard, TResult>(
         _reporting.Dispose();
     }
 
+    // Storing a result and fetching a helper's are mostly waiting, so the lane continues with the next shard meanwhile.
     private async Task RunLaneAsync(ShardQueue queue, CancellationToken stop)
     {
+        await using var finishing = new OverlappedTasks(ShardLanes.MaxFinishing);
         while (await TakeAsync(queue, stop) is var (index, helped))
         {
-            Outcome outcome;
-            try
+            if (helped is { } id)
             {
-                var began = time.GetTimestamp();
-                outcome = await FetchAsync(helped, stop) ?? await ComputeAsync(index, stop);
-                queue.RecordDuration(time.GetElapsedTime(began));
-                await ReportAsync(job.Shards[index].Size, stop);
-            }
-            catch (Exception error)
-            {
-                queue.StopAfter(index);
-                outcome = new([], Error: ExceptionDispatchInfo.Capture(error));
+                await finishing.AddAsync(FinishAsync(queue, index, FetchAsync(id, stop), stop));
+                continue;
             }
 
-            var isFarAhead = outcome.Stored.Length > 0 && index > _next + MaxResultsInMemory;
-            _outcomes[index]!.SetResult(isFarAhead ? outcome with { Result = null } : outcome);
+            var began = time.GetTimestamp();
+            var computing = ComputeAsync(index, stop);
+            await ((Task)computing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            queue.RecordDuration(time.GetElapsedTime(began));
+            await finishing.AddAsync(
+                FinishAsync(queue, index, StoreAsync(index, computing, stop), stop)
+            );
         }
+    }
+
+    private async Task FinishAsync(
+        ShardQueue queue,
+        int index,
+        Task<Outcome> pending,
+        CancellationToken stop
+    )
+    {
+        Outcome outcome;
+        try
+        {
+            outcome = await pending;
+            await ReportAsync(job.Shards[index].Size, stop);
+        }
+        catch (Exception error)
+        {
+            queue.StopAfter(index);
+            outcome = new([], Error: ExceptionDispatchInfo.Capture(error));
+        }
+
+        var isFarAhead = outcome.Stored.Length > 0 && index > _next + MaxResultsInMemory;
+        _outcomes[index]!.SetResult(isFarAhead ? outcome with { Result = null } : outcome);
     }
 
     private static async Task<(int, ArtifactId?)?> TakeAsync(
@@ -132,10 +157,11 @@ internal sealed class ShardRun<TJob, TShard, TResult>(
     }
 
     // Without a shared store, only the helper's disk has the files, and the job must survive its loss.
-    private async Task<Outcome?> FetchAsync(ArtifactId? helped, CancellationToken stop)
+    // The reader computes a result that is lost already.
+    private async Task<Outcome> FetchAsync(ArtifactId id, CancellationToken stop)
     {
-        if (helped is not { } id || await cache.ReadAsync<TResult>(id, stop) is not { } result)
-            return null;
+        if (await cache.ReadAsync<TResult>(id, stop) is not { } result)
+            return new(Stored: []);
 
         if (artifacts.IsShared)
             return new([id], result);
@@ -148,17 +174,23 @@ internal sealed class ShardRun<TJob, TShard, TResult>(
         }
         catch (Exception error) when (ShardCache.IsLost(error))
         {
-            return null;
+            return new(Stored: []);
         }
     }
 
-    private async Task<Outcome> ComputeAsync(int index, CancellationToken stop)
+    private async Task<TResult> ComputeAsync(int index, CancellationToken stop)
     {
         var worker = await OpenAsync(stop);
-        var result = await lanes.RunAsync(
-            () => worker.RunAsync(job.Shards[index].Shard, stop),
-            stop
-        );
+        return await lanes.RunAsync(() => worker.RunAsync(job.Shards[index].Shard, stop), stop);
+    }
+
+    private async Task<Outcome> StoreAsync(
+        int index,
+        Task<TResult> computing,
+        CancellationToken stop
+    )
+    {
+        var result = await computing;
         return new(
             prefix is null ? [] : [await cache.WriteAsync(prefix, Hashes[index], result, stop)],
             result
