@@ -223,7 +223,7 @@ internal sealed class GraphProgram : IDisposable
     /// <summary>Returns what a stable node's outputs depend on. A value that is computed again is a new object.</summary>
     private static object?[] KeyOf(GraphNode node, GraphValue?[] inputs) =>
         node.ReadsOnlyShape && inputs is [{ Items: [var tensor] }]
-            ? [.. tensor.shape]
+            ? [.. tensor.Sizes()]
             : [.. inputs];
 
     private void Store(Step step, int part, GraphValue[] results)

@@ -43,6 +43,15 @@ internal static class GraphTensors
     public static Tensor Widened(this Tensor x) =>
         x.dtype is ScalarType.BFloat16 ? x.to(ScalarType.Float32) : x;
 
+    /// <summary>Returns the shape. TorchSharp's <c>shape</c> creates a native callback each time, which costs more than most operators on a few tokens.</summary>
+    public static long[] Sizes(this Tensor x)
+    {
+        var sizes = new long[x.ndim];
+        for (var axis = 0; axis < sizes.Length; axis++)
+            sizes[axis] = x.size(axis);
+        return sizes;
+    }
+
     /// <summary>Resolves an axis that may count from the end.</summary>
     public static int Axis(this Tensor x, long axis) => Axis(x.ndim, axis);
 
@@ -91,7 +100,7 @@ internal static class GraphTensors
     /// <summary>Splits an axis into parts of the given sizes.</summary>
     public static Tensor[] SplitInto(this Tensor x, long[] sizes, int axis)
     {
-        if (sizes.Sum() != x.shape[axis] || Array.Exists(sizes, size => size < 0))
+        if (sizes.Sum() != x.size(axis) || Array.Exists(sizes, size => size < 0))
             throw new InvalidInputException(
                 $"The sizes {Describe(sizes)} do not add up to {x.shape[axis]}."
             );

@@ -38,6 +38,9 @@ internal sealed class GraphValue : IDisposable
             ? throw new InvalidInputException("Expected a tensor, but got a sequence.")
             : _tensors[0];
 
+    /// <summary>The tensor's shape, which is read once. Do not change the array.</summary>
+    public long[] Shape => field ??= Tensor.Sizes();
+
     /// <summary>The elements of a sequence, or the tensor alone.</summary>
     public IReadOnlyList<Tensor> Items => _tensors;
 

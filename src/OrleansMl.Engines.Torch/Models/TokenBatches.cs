@@ -9,7 +9,7 @@ namespace OrleansMl.Engines.Torch.Models;
 internal static class TokenBatches
 {
     /// <summary>Another group costs about as much as this many tokens, because its attention runs separately.</summary>
-    private const int TokensPerGroupOnCpu = 12;
+    private const int TokensPerGroupOnCpu = 3;
 
     /// <summary>A GPU computes many tokens in the time that it takes to launch a kernel.</summary>
     private const int TokensPerGroupOnGpu = 128;
@@ -73,6 +73,12 @@ internal static class TokenBatches
             );
     }
 
+    /// <summary>Returns the number of tokens in each row, which is at least 1.</summary>
+    public static long[] LengthsOf(GraphPreprocessing input, torch.Tensor tokens, int block = 0) =>
+        MemoryMarshal
+            .Cast<byte, long>(BlockOf(input, tokens, block).ge(0).sum(1).clamp_min(1).cpu().bytes)
+            .ToArray();
+
     private static List<long[]> Split(long[] sorted, long[] lengths, int tokensPerGroup)
     {
         var cut = Enumerable.Range(1, sorted.Length).MaxBy(SavedTokens);
@@ -92,9 +98,4 @@ internal static class TokenBatches
         var width = tokens.shape[1] / (input.Labels is null ? 1 : TokenTransform.EncodedBlocks);
         return tokens.narrow(1, block * width, width);
     }
-
-    private static long[] LengthsOf(GraphPreprocessing input, torch.Tensor tokens, int block = 0) =>
-        MemoryMarshal
-            .Cast<byte, long>(BlockOf(input, tokens, block).ge(0).sum(1).clamp_min(1).cpu().bytes)
-            .ToArray();
 }

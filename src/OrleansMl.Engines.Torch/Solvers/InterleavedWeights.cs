@@ -9,7 +9,7 @@ namespace OrleansMl.Engines.Torch.Solvers;
 /// <param name="outputs">The number of classes.</param>
 internal sealed class InterleavedWeights(DesignRows rows, int outputs)
 {
-    /// <summary>Wider rows fill their vectors better with columns than with classes, and may be sparse.</summary>
+    /// <summary>Wider rows may be sparse, and fill their vectors better with columns than with a few classes.</summary>
     private const int MaxNumbers = 128;
 
     private readonly int _width = Kernels.WholeVectors(outputs);
@@ -22,7 +22,8 @@ internal sealed class InterleavedWeights(DesignRows rows, int outputs)
     ];
 
     /// <summary>Whether it holds the weights of the numbers and the bias, in addition to those of categories and sparse columns.</summary>
-    public bool HasNumbers { get; } = rows.Numbers <= MaxNumbers;
+    public bool HasNumbers { get; } =
+        rows.Numbers <= MaxNumbers || (outputs >= Kernels.Lanes && rows.Sparse is null);
 
     private int FirstPlace => HasNumbers ? 0 : rows.Numbers;
 

@@ -3,6 +3,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Training.Steps;
 using OrleansMl.Engines.Torch.WarmStart;
@@ -19,6 +20,9 @@ internal static class LinearProbe
     private const int MaxRows = 2_048;
     private const int MaxValues = 1 << 23;
     private const int MaxSteps = 8;
+
+    /// <summary>A step that promises less than this fraction of the objective is the last. Training moves the head further than the rest would.</summary>
+    private const double MinGain = 0.01;
 
     /// <summary>
     /// The total variance to which embeddings are scaled, so that the penalty means the same for every encoder. A head that fitted the rows
@@ -65,7 +69,7 @@ internal static class LinearProbe
             var biases = new double[layer.Outputs];
             for (var step = 0; step < MaxSteps; step++)
             {
-                if (!solver.Step(weights, biases))
+                if (!solver.Step(weights, biases) || solver.RelativeGain < MinGain)
                     break;
             }
 
@@ -121,16 +125,19 @@ internal static class LinearProbe
         var batcher = context.Batcher;
         List<float[]> features = [];
         using var assembler = new BatchAssembler(rows, network.Plan);
-        foreach (
-            var batch in Enumerable
-                .Range(0, rows.Rows)
-                .Chunk(context.Plan.Trainer.EvaluationBatchSize)
-        )
+        var inference = new SortedInference(
+            network.Plan,
+            batcher,
+            context.Plan.Trainer.EvaluationBatchSize
+        );
+        foreach (var window in Enumerable.Range(0, rows.Rows).Chunk(inference.WindowRows))
         {
             stop.ThrowIfCancellationRequested();
             using var scope = torch.NewDisposeScope();
-            var combined = batcher.Infer(assembler.Assemble(batch).To(batcher.Device), part =>
-                [network.Combine(part, training: false)]
+            var combined = inference.Run(
+                assembler.Assemble(window).To(batcher.Device),
+                part => [network.Combine(part, training: false)],
+                stop
             )[0];
             features.AddRange(
                 MemoryMarshal

@@ -27,6 +27,10 @@ internal sealed class NewtonStep(LinearObjective objective, Action heartbeat)
     private const double ExactAccuracy = 1e-9;
 
     private const double SufficientShare = 1e-4;
+
+    /// <summary>A step that achieves less of the decrease that its slope promises may have overshot. One to a quadratic's minimum achieves 0.5.</summary>
+    private const double GoodShare = 0.4;
+
     private const int MaxPasses = 1_000;
     private const int MaxHalvings = 40;
 
@@ -170,19 +174,29 @@ internal sealed class NewtonStep(LinearObjective objective, Action heartbeat)
         return sum;
     }
 
-    /// <summary>Finds a step length with sufficient decrease; 0 if rounding prevents any.</summary>
+    /// <summary>
+    /// Finds a step length with sufficient decrease; 0 if rounding prevents any. A poor step is halved for as long as that helps: with many
+    /// classes, the first step overshoots to where the probabilities are saturated, and the way back takes hundreds of passes.
+    /// </summary>
     private double FindLength(double[] weights, double[] direction, double value, double gain)
     {
         var there = new double[weights.Length];
         var length = 1.0;
+        var best = (Length: 0.0, Decrease: 0.0);
         for (var i = 0; i < MaxHalvings; i++, length /= 2)
         {
             heartbeat();
             for (var j = 0; j < weights.Length; j++)
                 there[j] = weights[j] + (length * direction[j]);
-            if (objective.Evaluate(there, _other) <= value - (SufficientShare * length * gain))
+            var reached = objective.Evaluate(there, _other);
+            var decrease = value - reached;
+            if (best.Length > 0 && !(decrease > best.Decrease))
+                break;
+            if (decrease >= GoodShare * length * gain)
                 return length;
+            if (reached <= value - (SufficientShare * length * gain))
+                best = (length, decrease);
         }
-        return 0;
+        return best.Length;
     }
 }

@@ -40,7 +40,8 @@ internal sealed class Evaluator(
             network.Plan.LearnsFromPairs() ? config.BatchSize
             : network.Plan.HasVocabulary() ? Math.Min(config.EvaluationBatchSize, MaxVocabularyRows)
             : config.EvaluationBatchSize;
-        var batchRows = new int[Math.Min(batchSize, rows)];
+        var inference = new SortedInference(network.Plan, batcher, batchSize);
+        var batchRows = new int[Math.Min(inference.WindowRows, rows)];
         for (var start = first; start < first + rows; start += batchRows.Length)
         {
             stop.ThrowIfCancellationRequested();
@@ -50,7 +51,11 @@ internal sealed class Evaluator(
                 batchRows[i] = start + i;
             var batch = assembler.Assemble(batchRows.AsSpan(0, count), start);
             var there = batch.To(batcher.Device);
-            var outputs = batcher.Infer(there, part => network.Forward(part, training: false));
+            var outputs = inference.Run(
+                there,
+                part => network.Forward(part, training: false),
+                stop
+            );
             var predictions = HeadPrediction.Of(network.Plan.Heads, outputs);
             if (network.Plan.Heads[0].Objective is not null)
             {

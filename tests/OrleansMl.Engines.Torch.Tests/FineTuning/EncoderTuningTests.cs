@@ -10,6 +10,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Engines.Torch.Acceleration;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Tests.Datasets;
@@ -234,6 +235,44 @@ public sealed class EncoderTuningTests : IDisposable
         Assert.Equal(
             [1f, 1, 1, 1, 1, 7],
             TokenBatches.Pad(input, tokens.narrow(0, 0, 2)).First().data<float>().ToArray()
+        );
+    }
+
+    [Fact]
+    public void Texts_are_scored_in_batches_by_length_and_returned_in_their_order()
+    {
+        var job = Job(Data(80), Note, "");
+        var plan = TrainingPlanner.Plan(job.GetConfig(File.OpenRead), job.Dataset).Model;
+        using var scope = torch.NewDisposeScope();
+        var lengths = torch.tensor([1, 9, 2, 8, 1, 1, 2, 1]).unsqueeze(1);
+        var tokens =
+            torch.arange(9).ge(lengths).to(torch.ScalarType.Float32) * TokenTransform.NoToken;
+        var inference = new SortedInference(plan, new MicroBatcher(torch.CPU), batchSize: 3);
+        List<long[]> batches = [];
+
+        var outputs = inference.Run(
+            new Batch(8, [tokens], []),
+            batch =>
+            {
+                var counts = batch.Features[0].ge(0).sum(1);
+                batches.Add([.. counts.data<long>()]);
+                return [counts];
+            },
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.InRange(inference.WindowRows, 8, int.MaxValue);
+        Assert.Equal([1, 9, 2, 8, 1, 1, 2, 1], outputs[0].data<long>().ToArray());
+
+        // The largest unsorted batch has 12 tokens.
+        Assert.Equal(
+            [
+                [1, 1, 1],
+                [1, 2, 2],
+                [8],
+                [9],
+            ],
+            batches
         );
     }
 

@@ -45,6 +45,39 @@ public sealed class ConvergenceTests
             );
 
     [Fact]
+    public void The_first_step_with_many_classes_does_not_overshoot()
+    {
+        const int Many = 60;
+        var random = new Random(1);
+        var centers = Draw(random, Many);
+        var loss = new SoftmaxLoss(
+            Many,
+            row => [.. Enumerable.Range(0, Many).Select(k => k == row % Many ? 1.0 : 0)],
+            _ => 1
+        );
+        var objective = new LinearObjective(
+            DesignOf(
+                [.. Enumerable.Range(0, Rows).Select(row => centers[row % Many])],
+                columns: 40,
+                noise: 1,
+                random
+            ),
+            loss,
+            penalty: 1
+        );
+        var weights = new double[objective.Length];
+
+        new NewtonStep(objective, () => { }).Take(weights);
+
+        var gradient = new double[weights.Length];
+        Assert.InRange(
+            objective.Evaluate(weights, gradient),
+            0,
+            objective.Evaluate(Array.ConvertAll(weights, weight => weight / 2), gradient)
+        );
+    }
+
+    [Fact]
     public void A_starting_weight_that_all_classes_share_does_not_change_the_solution()
     {
         var fromZero = Fit("softmax", seed: 1, columns: 12, noise: 0.1, penalty: 1, start: 0);
@@ -56,6 +89,7 @@ public sealed class ConvergenceTests
     [Theory]
     [InlineData(3, 5)]
     [InlineData(26, 17)]
+    [InlineData(3, 130)]
     [InlineData(9, 130)]
     public void The_multiclass_derivatives_match_finite_differences(int classes, int columns)
     {

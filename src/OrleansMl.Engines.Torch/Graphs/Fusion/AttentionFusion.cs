@@ -174,9 +174,9 @@ internal sealed class AttentionFusion
     // Ranks and shapes are known only at run time.
     private bool FitsKernel(NodeCall op, Tensor? mask)
     {
-        var q = op[0].shape;
-        var k = op[1].shape;
-        var v = op[2].shape;
+        var q = op.Value(0).Shape;
+        var k = op.Value(1).Shape;
+        var v = op.Value(2).Shape;
         if (
             q.Length is not (3 or 4)
             || k.Length != q.Length
@@ -189,7 +189,7 @@ internal sealed class AttentionFusion
         return ActivationOperators.SoftmaxAxis(op, q.Length) == q.Length - 1
             && k.SequenceEqual([.. q[..^2], q[^1], k[^1]])
             && v.AsSpan(..^1).SequenceEqual([.. q[..^2], k[^1]])
-            && (mask is null || GraphTensors.Broadcast(scores, mask.shape).SequenceEqual(scores))
+            && (mask is null || GraphTensors.Broadcast(scores, mask.Sizes()).SequenceEqual(scores))
             && Enumerable.Range(FirstFactor, _factors.Count).All(op.IsNumber);
     }
 

@@ -31,7 +31,7 @@ internal static class ReshapeFusion
         }
 
         return Replace(node, node.Kind, [x], op =>
-            op[0].reshape([.. sizes.Select((size, axis) => size ?? op[0].shape[axis])])
+            op[0].reshape([.. sizes.Select((size, axis) => size ?? op.Value(0).Shape[axis])])
         );
     }
 

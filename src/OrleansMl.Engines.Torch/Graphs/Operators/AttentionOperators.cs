@@ -89,7 +89,7 @@ internal static class AttentionOperators
     )
     {
         // TorchSharp offers only the standard scale.
-        var correction = scale * Math.Sqrt(q.shape[3]);
+        var correction = scale * Math.Sqrt(q.size(3));
         if (Math.Abs(correction - 1) > 1e-6)
             q *= correction;
 
@@ -100,7 +100,7 @@ internal static class AttentionOperators
                 q.dtype is ScalarType.BFloat16
                     ? mask.Widened().clamp_min(-1e38).to(q.dtype)
                     : mask.to(q.dtype);
-            mask = mask.expand([.. Enumerable.Repeat(1L, 4 - (int)mask.ndim), .. mask.shape]);
+            mask = mask.expand([.. Enumerable.Repeat(1L, 4 - (int)mask.ndim), .. mask.Sizes()]);
         }
         return F.scaled_dot_product_attention(
             Dense(q),

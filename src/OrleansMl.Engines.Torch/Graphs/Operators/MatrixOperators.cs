@@ -34,8 +34,8 @@ internal static class MatrixOperators
         var bias = op[2];
         return
             x.ndim > 1
-            && weight.shape is [_, var columns]
-            && bias.shape is [var length]
+            && op.Value(1).Shape is [_, var columns]
+            && op.Value(2).Shape is [var length]
             && length == columns
             ? F.linear(x, weight.t(), op.Lower(bias))
             : Multiply(x, weight) + bias;

@@ -135,14 +135,14 @@ internal static class NormalizationOperators
         double epsilon
     )
     {
-        var shape = x.shape[axis..];
+        var shape = x.Sizes()[axis..];
         if (Fits(scale) && Fits(bias))
             return F.layer_norm(x, shape, scale, bias, epsilon);
 
         return Transform(F.layer_norm(x, shape, eps: epsilon), scale, bias);
 
         bool Fits(Tensor? factor) =>
-            factor is null || (factor.dtype == x.dtype && factor.shape.SequenceEqual(shape));
+            factor is null || (factor.dtype == x.dtype && factor.Sizes().SequenceEqual(shape));
     }
 
     /// <summary>Applies an optional scale and bias.</summary>

@@ -15,7 +15,7 @@ internal static class ShapeOperators
 
     public static Tensor Shape(NodeCall op)
     {
-        var shape = op.Value(0).Tensor.shape;
+        var shape = op.Value(0).Shape;
         var start = Clamp(op.Int("start"));
         var end = Clamp(op.Int("end", shape.Length));
         return start < end ? tensor(shape[start..end]) : empty([0], ScalarType.Int64);

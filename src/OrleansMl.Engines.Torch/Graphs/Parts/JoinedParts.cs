@@ -11,18 +11,18 @@ internal sealed record JoinedParts(GraphValue Value, long[][] Leading)
     public int Rank => Leading[0].Length;
 
     /// <summary>Joins tensors that differ only in their first <paramref name="rank"/> dimensions.</summary>
-    public static JoinedParts Of(IReadOnlyList<torch.Tensor> parts, int rank)
+    public static JoinedParts Of(IReadOnlyList<GraphValue> parts, int rank)
     {
         using var scope = torch.NewDisposeScope();
-        var rows = torch.cat([.. parts.Select(part => part.flatten(0, rank - 1))], 0);
+        var rows = torch.cat([.. parts.Select(part => part.Tensor.flatten(0, rank - 1))], 0);
         return new(
-            new GraphValue(rows.reshape([.. Enumerable.Repeat(1L, rank - 1), .. rows.shape])),
-            [.. parts.Select(part => part.shape[..rank])]
+            new GraphValue(rows.reshape([.. Enumerable.Repeat(1L, rank - 1), .. rows.Sizes()])),
+            [.. parts.Select(part => part.Shape[..rank])]
         );
     }
 
     /// <summary>Returns the shape of one part's value.</summary>
-    public long[] ShapeOf(int part) => [.. Leading[part], .. Value.Tensor.shape[Rank..]];
+    public long[] ShapeOf(int part) => [.. Leading[part], .. Value.Shape.AsSpan(Rank)];
 
     /// <summary>Returns each part's value, which the caller owns.</summary>
     public GraphValue[] Split()

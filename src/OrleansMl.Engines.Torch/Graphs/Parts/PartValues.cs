@@ -56,7 +56,7 @@ internal sealed class PartValues(GraphValue?[] held) : IDisposable
 
     /// <summary>Returns the shape of a part's tensor without splitting it.</summary>
     public long[] ShapeOf(int part, int slot) =>
-        _joined[slot]?.ShapeOf(part) ?? _parts[part][slot]!.Tensor.shape;
+        _joined[slot]?.ShapeOf(part) ?? _parts[part][slot]!.Shape;
 
     /// <summary>Returns a slot's tensors, joined along their first <paramref name="rank"/> dimensions.</summary>
     public JoinedParts Join(int slot, int rank)
@@ -65,7 +65,7 @@ internal sealed class PartValues(GraphValue?[] held) : IDisposable
             SetJoined(
                 slot,
                 JoinedParts.Of(
-                    [.. Enumerable.Range(0, Count).Select(part => this[part, slot]!.Tensor)],
+                    [.. Enumerable.Range(0, Count).Select(part => this[part, slot]!)],
                     rank
                 )
             );

@@ -74,16 +74,17 @@ internal static class RowJoining
     {
         for (var part = 0; part < values.Count; part++)
         {
-            var positions = values.ShapeOf(part, slots[0]).Take(rank).ToList();
+            var positions = values.ShapeOf(part, slots[0]);
             foreach (var slot in slots)
             {
                 var shape = values.ShapeOf(part, slot);
+                var first = values.ShapeOf(0, slot);
                 if (
                     shape.Length < rank
+                    || shape.Length != first.Length
                     || shape.Contains(0)
-                    || !shape.Take(rank).SequenceEqual(positions)
-                    || !shape.Skip(rank).SequenceEqual(values.ShapeOf(0, slot).Skip(rank))
-                    || shape.Length != values.ShapeOf(0, slot).Length
+                    || !positions.AsSpan().StartsWith(shape.AsSpan(0, rank))
+                    || !shape.AsSpan(rank).SequenceEqual(first.AsSpan(rank))
                 )
                     return false;
             }
