@@ -12,6 +12,7 @@ from contextlib import closing
 
 import pandas as pd
 import pytest
+import stored_keys
 import stored_predictions
 import test_forecast_comparisons as forecasts
 from erasure_cluster import forms
@@ -74,7 +75,7 @@ def read_rows(world):
     marks = world.marks(own=True) + world.marks(own=False)
     keys = "SELECT topic, entity, state FROM oml_learner_key WHERE topic LIKE ? ORDER BY entity"
     for topic, key, state in query(silo, keys, prefix):
-        places["topic", topic] += [f"key {key} has {mark}" for mark in find_marks(marks, state)]
+        places["topic", topic] += [f"key {key} has {mark}" for mark in find_marks(marks, stored_keys.to_plain(state))]
 
     blocks = "SELECT stream, body, outcomes FROM oml_block JOIN oml_outcome_block USING (stream, first)"
     for stream, *block in query(silo, f"{blocks} WHERE stream LIKE ? ORDER BY first", f"predictions/{prefix}"):

@@ -8,6 +8,7 @@ import pandas as pd
 import pytest
 from learner_cases import SETTINGS, Case, events
 from silos import Silo
+from stored_keys import to_plain
 from waiting import eventually
 
 pytestmark = pytest.mark.filterwarnings("ignore::orleansml.DataWarning", "ignore::orleansml.TrainingWarning")
@@ -143,11 +144,13 @@ def test_a_classifiers_keys_follow_reordered_classes_but_not_a_third_one(case):
 
 def test_keys_in_the_format_of_the_previous_release_follow_without_events(case):
     case.start(events()).expire()
-    ((state,),) = case.sql("SELECT state FROM oml_learner_key")[:1]
-    length = 25
-    for _ in ("recent events", "sums"):
-        length += 2 + 8 * struct.unpack_from("<H", state, length)[0]
-    case.sql(f"UPDATE oml_learner_key SET state = substr(state, 1, {length + 1})")
+    for entity, stored in case.sql("SELECT entity, state FROM oml_learner_key"):
+        state, length = to_plain(stored), 25
+        for _ in ("recent events", "sums"):
+            length += 2 + 8 * struct.unpack_from("<H", state, length)[0]
+        case.execute(f"""
+            UPDATE oml_learner_key SET state = x'{state[: length + 1].hex()}'
+            WHERE topic = '{case.name}' AND entity = '{entity}'""")
     case.sql("UPDATE oml_learner_range SET state = json_remove(state, '$.history', '$.definition', '$.keyField')")
 
     for offset, slope in ((13, 3), (-5, 1), (11, 2)):
@@ -201,7 +204,7 @@ def test_a_detectors_keys_survive_a_mistyped_field_but_not_an_erasure(case):
 
 def test_an_erasure_removes_the_sampled_events_of_other_keys(case):
     def is_stored():
-        return any(b"ann@example.org" in state for (state,) in case.sql("SELECT state FROM oml_learner_key"))
+        return any(b"ann@example.org" in to_plain(state) for (state,) in case.sql("SELECT state FROM oml_learner_key"))
 
     case.start(events()).learner.learn("u39", {"x": 0, "y": 15, "seller": "ann@example.org"})
     case.expire()

@@ -17,7 +17,7 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
     {
         await database.ScanAsync(
             EventTables.Select("", withBodies: true),
-            row => EventTables.ReadEvents(row).ForEach(read),
+            row => EventTables.ReadEvents(row).ToList().ForEach(read),
             cancellationToken,
             EventTables.Bind(topic)
         );

@@ -50,7 +50,12 @@ internal static class EventBlocks
         return blocks;
     }
 
-    public static List<EventHead> ReadHeads(int partition, long first, long minTicks, byte[] head)
+    public static IEnumerable<EventHead> ReadHeads(
+        int partition,
+        long first,
+        long minTicks,
+        byte[] head
+    )
     {
         if (head is not [PlainFormat or CompressedFormat, ..])
             throw new InvalidDataException(
@@ -58,33 +63,32 @@ internal static class EventBlocks
             );
 
         using var reader = new BinaryReader(new MemoryStream(head, 1, head.Length - 1));
-        List<EventHead> heads = [];
         var ticks = minTicks;
         var type = "";
-        while (reader.BaseStream.Position < reader.BaseStream.Length)
+        for (var position = first; reader.BaseStream.Position < head.Length - 1; position++)
         {
             var traits = (Traits)reader.ReadByte();
             ticks += reader.Read7BitEncodedInt64();
             var bytes = reader.Read7BitEncodedInt();
             if (traits.HasFlag(Traits.HasOtherType))
                 type = reader.ReadString();
-            heads.Add(
-                new(
-                    partition,
-                    first + heads.Count,
-                    ticks,
-                    bytes,
-                    type,
-                    traits.HasFlag(Traits.HasKey),
-                    traits.HasFlag(Traits.IsJson)
-                )
+            yield return new(
+                partition,
+                position,
+                ticks,
+                bytes,
+                type,
+                traits.HasFlag(Traits.HasKey),
+                traits.HasFlag(Traits.IsJson)
             );
         }
-        return heads;
     }
 
-    /// <param name="withIds">If false, the events get an empty ID and no key, which spares a learner two strings per event.</param>
-    public static List<LoggedEvent> ReadEvents(
+    /// <summary>Decodes a block when it is enumerated.</summary>
+    /// <param name="withIds">
+    /// If false, the events get an empty ID and no key, and their payloads share the block's memory. That spares a learner three objects per event.
+    /// </param>
+    public static IEnumerable<LoggedEvent> ReadEvents(
         int partition,
         long first,
         long minTicks,
@@ -92,25 +96,27 @@ internal static class EventBlocks
         bool withIds
     )
     {
-        var heads = ReadHeads(partition, first, minTicks, stored.Head);
-        var body =
-            stored.Head[0] == CompressedFormat
-                ? BlockCompression.Decompress(stored.Body)
-                : stored.Body;
+        var body = stored.Head is [CompressedFormat, ..]
+            ? BlockCompression.Decompress(stored.Body)
+            : stored.Body;
         using var reader = new BinaryReader(new MemoryStream(body));
-        return heads.ConvertAll(head => new LoggedEvent(
-            partition,
-            head.Position,
-            EventRows.Time(head.Ticks),
-            new EventMessage
-            {
-                Id = ReadOrSkip() ?? "",
-                Key = head.HasKey ? ReadOrSkip() : null,
-                Type = head.Type,
-                Data = reader.ReadBytes(head.Bytes),
-                IsJson = head.IsJson,
-            }
-        ));
+        foreach (var head in ReadHeads(partition, first, minTicks, stored.Head))
+            yield return new(
+                partition,
+                head.Position,
+                EventRows.Time(head.Ticks),
+                new EventMessage
+                {
+                    Id = ReadOrSkip() ?? "",
+                    Key = head.HasKey ? ReadOrSkip() : null,
+                    Type = head.Type,
+                    Data = withIds ? reader.ReadBytes(head.Bytes) : Share(head.Bytes),
+                    IsJson = head.IsJson,
+                }
+            );
+
+        ReadOnlyMemory<byte> Share(int bytes) =>
+            body.AsMemory((int)reader.BaseStream.Seek(bytes, SeekOrigin.Current) - bytes, bytes);
 
         string? ReadOrSkip()
         {

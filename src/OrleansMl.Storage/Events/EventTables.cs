@@ -49,13 +49,17 @@ internal static class EventTables
         await using var rows = await command.ExecuteReaderAsync(token);
         while (await rows.ReadAsync(token))
         {
-            if (ReadHeads(rows).Exists(matches))
+            if (ReadHeads(rows).Any(head => matches(head)))
                 return true;
         }
         return false;
     }
 
-    public static List<EventHead> ReadHeads(DbDataReader row) =>
+    /// <summary>Returns a block's first position, its number of events, and the bytes of its body if that was selected.</summary>
+    public static (long First, int Count, int Bytes) ReadExtent(DbDataReader row) =>
+        (row.GetInt64(1), row.GetInt32(2), row.IsDBNull(7) ? 0 : row.GetInt32(5));
+
+    public static IEnumerable<EventHead> ReadHeads(DbDataReader row) =>
         row.IsDBNull(6)
             ?
             [
@@ -77,7 +81,7 @@ internal static class EventTables
             );
 
     /// <inheritdoc cref="EventBlocks.ReadEvents"/>
-    public static List<LoggedEvent> ReadEvents(DbDataReader row, bool withIds = true) =>
+    public static IEnumerable<LoggedEvent> ReadEvents(DbDataReader row, bool withIds = true) =>
         row.IsDBNull(6)
             ?
             [

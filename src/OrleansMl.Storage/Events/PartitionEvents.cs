@@ -37,35 +37,57 @@ internal sealed class PartitionEvents(DbConnection connection, string topic, int
         ?? 0;
 
     /// <summary>Reads the first events of a range, up to a number and to <see cref="MaxReadBytes"/>. It is empty only if the range has none.</summary>
-    public Task<List<LoggedEvent>> ReadAsync(
-        long from,
-        long end,
-        int max,
-        CancellationToken token,
-        bool withIds = true
-    ) =>
-        ReadAsync(
-            SelectEvents,
-            (from, end, max),
-            row => EventTables.ReadEvents(row, withIds),
-            each => (each.Position, each.Message.Data.Length),
-            token
-        );
-
-    /// <summary>Reads the heads of the first events of a range.</summary>
-    public Task<List<EventHead>> ReadHeadsAsync(
+    public async Task<List<LoggedEvent>> ReadAsync(
         long from,
         long end,
         int max,
         CancellationToken token
+    )
+    {
+        var blocks = await ReadBlocksAsync(from, end, max, withIds: true, token);
+        List<LoggedEvent> events = [];
+        long bytes = 0;
+        foreach (var logged in blocks.SelectMany(block => block))
+        {
+            events.Add(logged);
+            bytes += logged.Message.Data.Length;
+            if (bytes >= MaxReadBytes)
+                break;
+        }
+        return events;
+    }
+
+    /// <summary>Like <see cref="ReadAsync"/>, but a block is decoded only when it is enumerated, and the limit counts its stored bytes.</summary>
+    public Task<List<IEnumerable<LoggedEvent>>> ReadBlocksAsync(
+        long from,
+        long end,
+        int max,
+        bool withIds,
+        CancellationToken token
     ) =>
-        ReadAsync(
+        ReadWindowsAsync(
+            SelectEvents,
+            (from, end, max),
+            row => EventTables.ReadEvents(row, withIds),
+            token
+        );
+
+    /// <summary>Reads the heads of the first events of a range.</summary>
+    public async Task<List<EventHead>> ReadHeadsAsync(
+        long from,
+        long end,
+        int max,
+        CancellationToken token
+    )
+    {
+        var blocks = await ReadWindowsAsync(
             SelectHeads,
             (from, end, max),
             EventTables.ReadHeads,
-            each => (each.Position, 0),
             token
         );
+        return [.. blocks.SelectMany(block => block)];
+    }
 
     /// <summary>Returns the event at a position, or null if it was removed.</summary>
     public async Task<LoggedEvent?> FindAsync(long position, CancellationToken token) =>
@@ -167,21 +189,20 @@ internal sealed class PartitionEvents(DbConnection connection, string topic, int
     }
 
     // Reads one window of positions after another, since gaps can leave a window short.
-    private async Task<List<T>> ReadAsync<T>(
+    private async Task<List<IEnumerable<T>>> ReadWindowsAsync<T>(
         string select,
         (long From, long End, int Max) page,
-        Func<DbDataReader, List<T>> decode,
-        Func<T, (long Position, int Bytes)> measure,
+        Func<DbDataReader, IEnumerable<T>> decode,
         CancellationToken token
     )
     {
-        List<T> found = [];
+        List<IEnumerable<T>> blocks = [];
         long bytes = 0;
-        var from = page.From;
-        while (from < page.End && !IsFull())
+        var (from, end, left) = page;
+        while (from < end && !IsFull())
         {
-            var beyond = Math.Min(page.End, from + page.Max - found.Count);
-            var before = found.Count;
+            var beyond = Math.Min(end, from + left);
+            var before = blocks.Count;
             await using (
                 var command = connection.CreateCommand(
                     select,
@@ -191,29 +212,29 @@ internal sealed class PartitionEvents(DbConnection connection, string topic, int
             await using (var rows = await command.ExecuteReaderAsync(token))
             {
                 while (!IsFull() && await rows.ReadAsync(token))
-                    Add(decode(rows));
+                    Add(rows);
             }
 
-            if (found.Count == before)
-                from =
-                    beyond < page.End ? await FindNextAsync(beyond, token) ?? page.End : page.End;
+            if (blocks.Count == before)
+                from = beyond < end ? await FindNextAsync(beyond, token) ?? end : end;
         }
-        return found;
+        return blocks;
 
-        bool IsFull() => found.Count >= page.Max || bytes >= MaxReadBytes;
+        bool IsFull() => left <= 0 || bytes >= MaxReadBytes;
 
-        void Add(List<T> block)
+        void Add(DbDataReader row)
         {
-            foreach (var item in block)
-            {
-                var (position, size) = measure(item);
-                if (position < from || position >= page.End || IsFull())
-                    continue;
+            var (first, count, size) = EventTables.ReadExtent(row);
+            var start = Math.Max(from, first);
+            var taken = (int)Math.Min(left, Math.Min(end, first + count) - start);
+            if (taken <= 0)
+                return;
 
-                found.Add(item);
-                bytes += size;
-                from = position + 1;
-            }
+            var block = decode(row);
+            blocks.Add(taken == count ? block : block.Skip((int)(start - first)).Take(taken));
+            bytes += size;
+            left -= taken;
+            from = start + taken;
         }
     }
 

@@ -31,6 +31,9 @@ internal sealed class PostgreSqlDatabase : Database
     private const int DefaultPoolSize = 10;
     private const int ReservedPoolSize = 2;
 
+    // With Npgsql's 8 KiB, the system calls dominate the cost of sending and receiving blocks and keys.
+    private const int DefaultBufferBytes = 64 << 10;
+
     private readonly NpgsqlDataSource _dataSource;
     private readonly Lazy<PostgreSqlDatabase> _reserved;
     private readonly SessionInitializer _sessions;
@@ -59,13 +62,13 @@ internal sealed class PostgreSqlDatabase : Database
         }
 
         // Only the base class distinguishes a keyword that is set from one that has its default.
-        if (
-            !new DbConnectionStringBuilder
-            {
-                ConnectionString = builder.ConnectionString,
-            }.ContainsKey("Maximum Pool Size")
-        )
+        var given = new DbConnectionStringBuilder { ConnectionString = builder.ConnectionString };
+        if (!given.ContainsKey("Maximum Pool Size"))
             builder.MaxPoolSize = Math.Max(DefaultPoolSize, builder.MinPoolSize);
+        if (!given.ContainsKey("Read Buffer Size"))
+            builder.ReadBufferSize = DefaultBufferBytes;
+        if (!given.ContainsKey("Write Buffer Size"))
+            builder.WriteBufferSize = DefaultBufferBytes;
         if (reservedFor is not null)
         {
             builder.MinPoolSize = 0;

@@ -13,7 +13,7 @@ public sealed class KeyCacheTests
         cache.Change("a", keys[0]);
         cache.Change("b", keys[1]);
 
-        var checkpoint = cache.Serialize();
+        var checkpoint = cache.Serialize(KeyFormat.Plain);
 
         for (var attempt = 0; attempt < 2; attempt++)
             Assert.Equal(keys.Select(key => key.ToBytes()), checkpoint.Select(key => key.State));

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansMl.Benchmarks.Capacity;
 using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Client;
@@ -24,6 +25,7 @@ internal sealed class KeysBench(
     private const int Callers = 8;
     private const int TrainingRows = 2_000;
     private const int EventsPerKey = 10;
+    private const double Goal = 1.2;
 
     private static readonly TimeSpan PauseTimeout = TimeSpan.FromMinutes(5);
     private static readonly LearnerSpec Spec = new()
@@ -37,6 +39,7 @@ internal sealed class KeysBench(
         CancellationToken cancellationToken
     )
     {
+        ClusterMeter.KeepCompilerThreads();
         await using var database = await BenchDatabase.StartAsync(
             DatabaseProvider.PostgreSql,
             cancellationToken
@@ -101,11 +104,14 @@ internal sealed class KeysBench(
         // The first round compiles code.
         await MeasureRoundAsync(topic, model);
         List<double> ours = [];
+        List<double> warm = [];
         List<double> peer = [];
         var version = "";
         for (var round = 0; round < options.Rounds; round++)
         {
-            ours.Add(events.Count / await MeasureRoundAsync(topic, model));
+            var (seconds, compiling) = await MeasureRoundAsync(topic, model);
+            ours.Add(events.Count / seconds);
+            warm.Add(events.Count / (seconds - compiling));
 
             var result = await PythonPeer.RunAsync(
                 options,
@@ -124,7 +130,16 @@ internal sealed class KeysBench(
                 "events/CPU s",
                 ours,
                 peer,
-                largerIsBetter: true
+                largerIsBetter: true,
+                limit: Goal
+            ),
+            BenchRow.Against(
+                $"The same with {inputs}, without the JIT's background compiler",
+                "events/CPU s",
+                warm,
+                peer,
+                largerIsBetter: true,
+                limit: Goal
             ),
             BenchRow.Measured(
                 $"Publishing the events with {inputs} over HTTP",
@@ -238,12 +253,17 @@ internal sealed class KeysBench(
     }
 
     // A learner that stayed would keep its share of the memory, and its dead rows would be vacuumed during the next round.
-    private async Task<double> MeasureRoundAsync(string topic, string model)
+    private async Task<(double Seconds, double Compiling)> MeasureRoundAsync(
+        string topic,
+        string model
+    )
     {
+        var compiled = ClusterMeter.ReadCompilerSeconds(silo);
         var seconds = await MeasureAsync(() => LearnAllAsync(topic, model));
+        var compiling = ClusterMeter.ReadCompilerSeconds(silo) - compiled;
         await client.Topics.Group(topic, "keys").DeleteAsync(cancellationToken);
         await database.QueryAsync("VACUUM oml_learner_key", cancellationToken);
-        return seconds;
+        return (seconds, compiling);
     }
 
     // Pausing a learner stores its keys.

@@ -270,7 +270,7 @@ public sealed partial class UpgradeTests(PostgresServer postgres)
     private static partial Regex Comment();
 
     [GeneratedRegex(
-        @"^(CREATE TABLE|CREATE INDEX|ALTER TABLE \S+ ALTER COLUMN \S+ SET STORAGE \w+$|ALTER TABLE \S+ REPLICA IDENTITY FULL$|ALTER TABLE \S+ ADD COLUMN (?!.*NOT NULL(?!.*DEFAULT)))",
+        @"^(CREATE TABLE|CREATE INDEX|ALTER TABLE \S+ ALTER COLUMN \S+ SET STORAGE \w+$|ALTER TABLE \S+ SET \(toast_tuple_target = \d+\)$|ALTER TABLE \S+ REPLICA IDENTITY FULL$|ALTER TABLE \S+ ADD COLUMN (?!.*NOT NULL(?!.*DEFAULT)))",
         RegexOptions.Singleline | RegexOptions.ExplicitCapture
     )]
     private static partial Regex Adding();

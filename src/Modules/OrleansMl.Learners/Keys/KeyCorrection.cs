@@ -44,8 +44,8 @@ internal readonly record struct KeyCorrection(
             return mean;
 
         // The floor lets a rare category's indicator through.
-        var reach = deviation > 0 ? Math.Max(MaxDeviations * deviation, 1) : UnscaledReach;
-        return Math.Clamp(value, mean - reach, mean + reach);
+        var reach = deviation > 0 ? double.MaxNative(MaxDeviations * deviation, 1) : UnscaledReach;
+        return double.ClampNative(value, mean - reach, mean + reach);
     }
 
     /// <summary>Returns one term's contribution.</summary>

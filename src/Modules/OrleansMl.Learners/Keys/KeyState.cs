@@ -11,12 +11,8 @@ namespace OrleansMl.Learners.Keys;
 /// <summary>What a learner stores for one key. Not thread-safe.</summary>
 internal sealed class KeyState
 {
-    private const byte Format = 1;
     private const int RecentOfModel = 10;
     private const int RecentOfDetector = 100;
-    private const int MaxSamples = 16;
-    private const int MaxSampleBytes = 2_048;
-    private const int SampleOverhead = 80;
     private const int DetectorBytes = 6_200;
     private const double RemovedPosition = -1;
 
@@ -46,7 +42,7 @@ internal sealed class KeyState
 
     public int Layout { get; set; }
 
-    public List<KeySample> Samples { get; private set; } = [];
+    public KeySamples Samples { get; private set; } = new();
 
     /// <summary>The sums before the last change of the version, because converting them for a bad version loses precision.</summary>
     public KeyFit? Backup { get; set; }
@@ -83,10 +79,7 @@ internal sealed class KeyState
         {
             var numbers = _recent.Length + (Sums?.Length ?? 0) + (Backup?.Sums.Length ?? 0);
             var bytes = 400 + (sizeof(double) * numbers) + (Detector is null ? 0 : DetectorBytes);
-            bytes += Timeline is null ? 0 : KeyTimeline.Bytes;
-            foreach (ref var sample in CollectionsMarshal.AsSpan(Samples))
-                bytes += SampleOverhead + sample.Row.Length;
-            return bytes;
+            return bytes + Samples.Bytes + (Timeline is null ? 0 : KeyTimeline.Bytes);
         }
     }
 
@@ -97,9 +90,10 @@ internal sealed class KeyState
     public static KeyState Read(byte[] bytes)
     {
         using var reader = new BinaryReader(new MemoryStream(bytes));
-        if (reader.ReadByte() is not Format and var format)
+        var format = (KeyFormat)reader.ReadByte();
+        if (format is not (KeyFormat.Plain or KeyFormat.Compact))
             throw new InvalidDataException(
-                $"A key's state has format {format}, but this release reads format {Format}."
+                $"A key's state has format {format:D}, but this release reads formats up to {KeyFormat.Compact:D}."
             );
 
         var key = new KeyState
@@ -107,38 +101,43 @@ internal sealed class KeyState
             Events = reader.ReadInt64(),
             Gain = reader.ReadDouble(),
             ArrivalTicks = reader.ReadInt64(),
-            _recent = ReadNumbers(reader),
+            _recent = format is KeyFormat.Plain ? ReadNumbers(reader) : ReadRecent(reader, bytes),
             Sums = ReadNumbers(reader) is { Length: > 0 } sums ? sums : null,
             Detector = reader.ReadBoolean() ? SeriesDetector.Read(reader) : null,
         };
         if (reader.BaseStream.Position < bytes.Length)
-            key.ReadExtension(reader);
+            key.ReadExtension(reader, bytes, format);
         if (reader.BaseStream.Position < bytes.Length)
             key.Timeline = KeyTimeline.Read(reader);
         return key;
     }
 
+    /// <summary>Serializes the key in the format that every silo reads.</summary>
     public byte[] ToBytes()
     {
         using var stream = new MemoryStream(Bytes);
-        return ToBytes(stream);
+        return ToBytes(KeyFormat.Plain, stream);
     }
 
     /// <param name="buffer">Is overwritten, so that many keys can share it.</param>
-    public byte[] ToBytes(MemoryStream buffer)
+    public byte[] ToBytes(KeyFormat format, MemoryStream buffer)
     {
         buffer.SetLength(0);
         using var writer = new BinaryWriter(buffer, Encoding.UTF8, leaveOpen: true);
-        writer.Write(Format);
+        writer.Write((byte)format);
         writer.Write(Events);
         writer.Write(Gain);
         writer.Write(ArrivalTicks);
-        WriteNumbers(writer, _recent.AsSpan(0, (int)Math.Min(Events, Capacity) * Width));
+        var recent = _recent.AsSpan(0, (int)Math.Min(Events, Capacity) * Width);
+        if (format is KeyFormat.Plain)
+            WriteNumbers(writer, recent);
+        else
+            WriteRecent(writer, recent);
         WriteNumbers(writer, Sums);
         writer.Write(Detector is not null);
         Detector?.Write(writer);
         if (Sums is not null)
-            WriteExtension(writer);
+            WriteExtension(writer, format);
         Timeline?.Write(writer);
         return buffer.ToArray();
     }
@@ -149,7 +148,7 @@ internal sealed class KeyState
         var copy = (KeyState)MemberwiseClone();
         copy._recent = [.. _recent];
         copy.Sums = Sums?.ToArray();
-        copy.Samples = [.. Samples];
+        copy.Samples = Samples.Copy();
         copy.Preview = null;
         copy.PreviewSamples = null;
         return copy;
@@ -159,28 +158,16 @@ internal sealed class KeyState
     public void AddSample(KeySample sample, double retention)
     {
         if (retention < 1)
-        {
-            foreach (ref var each in CollectionsMarshal.AsSpan(Samples))
-                each = each with
-                {
-                    Weight = retention * each.Weight,
-                    Moment = retention * each.Moment,
-                };
-        }
-
-        var isKept = sample.Row.Length is > 0 and <= MaxSampleBytes;
-        if (Samples.Count >= (isKept ? MaxSamples : 1))
-            Samples.RemoveAt(0);
-        if (isKept)
-            Samples.Add(sample);
-        if (Events > 2 * (Backup?.Events + MaxSamples))
+            Samples.Fade(retention);
+        Samples.Add(sample);
+        if (Events > 2 * (Backup?.Events + KeySamples.MaxCount))
             Backup = null;
     }
 
     public void ForgetLevel(int terms)
     {
         KeySums.ForgetLevel(Sums!, terms);
-        Samples.Clear();
+        Samples = new();
         Backup = null;
     }
 
@@ -188,7 +175,7 @@ internal sealed class KeyState
     public void ForgetCorrection()
     {
         Array.Clear(Sums!);
-        Samples.Clear();
+        Samples = new();
         Backup = null;
         Preview = null;
         FirstEvents = 0;
@@ -236,7 +223,7 @@ internal sealed class KeyState
     /// <summary>Removes the samples and the history of some events. The sums keep what they have learned.</summary>
     public void Remove(IReadOnlySet<long> positions)
     {
-        Samples.RemoveAll(sample => positions.Contains(sample.Position));
+        Samples = Samples.Without(positions);
         for (var at = 0; at < Math.Min(Events, Capacity) * Width; at += Width)
         {
             if (!positions.Contains((long)_recent[at]))
@@ -296,16 +283,47 @@ internal sealed class KeyState
         writer.Write(MemoryMarshal.AsBytes(numbers));
     }
 
+    private static double[] ReadRecent(BinaryReader reader, byte[] bytes)
+    {
+        var recent = new double[reader.ReadUInt16()];
+        var size = sizeof(double) * reader.ReadByte();
+        var records = MemoryMarshal.AsBytes(recent.AsSpan());
+        ReadOnlySpan<byte> source = bytes.AsSpan((int)reader.BaseStream.Position);
+        for (var at = 0; at < records.Length; at += size)
+            DeltaCoding.ReadNumbers(
+                records.Slice(at, size),
+                records[Math.Max(0, at - size)..at],
+                ref source
+            );
+        reader.BaseStream.Position = bytes.Length - source.Length;
+        return recent;
+    }
+
+    private void WriteRecent(BinaryWriter writer, ReadOnlySpan<double> recent)
+    {
+        writer.Write((ushort)recent.Length);
+        writer.Write((byte)Width);
+        var size = sizeof(double) * Width;
+        var records = MemoryMarshal.AsBytes(recent);
+        Span<byte> encoded = stackalloc byte[DeltaCoding.MaxGrowth * records.Length];
+        var rest = encoded;
+        for (var at = 0; at < records.Length; at += size)
+            DeltaCoding.WriteNumbers(
+                records.Slice(at, size),
+                records[Math.Max(0, at - size)..at],
+                ref rest
+            );
+        writer.Write(encoded[..^rest.Length]);
+    }
+
     // A stored key may end before this part.
-    private void WriteExtension(BinaryWriter writer)
+    private void WriteExtension(BinaryWriter writer, KeyFormat format)
     {
         writer.Write(BaseVersionId);
         writer.Write(Layout);
         writer.Write(FirstEvents);
         _tolerance.Write(writer);
-        writer.Write((byte)Samples.Count);
-        foreach (var sample in Samples)
-            sample.Write(writer);
+        Samples.Write(writer, format);
 
         writer.Write(Backup is not null);
         if (Backup is null)
@@ -318,14 +336,15 @@ internal sealed class KeyState
         writer.Write(Backup.Position);
     }
 
-    private void ReadExtension(BinaryReader reader)
+    private void ReadExtension(BinaryReader reader, byte[] bytes, KeyFormat format)
     {
         BaseVersionId = reader.ReadInt32();
         Layout = reader.ReadInt32();
         FirstEvents = reader.ReadByte();
         _tolerance = KeyTolerance.Read(reader);
-        for (int left = reader.ReadByte(); left > 0; left--)
-            Samples.Add(KeySample.Read(reader));
+        ReadOnlySpan<byte> source = bytes.AsSpan((int)reader.BaseStream.Position);
+        Samples = KeySamples.Read(format, ref source);
+        reader.BaseStream.Position = bytes.Length - source.Length;
         if (reader.ReadBoolean())
             Backup = new(
                 reader.ReadInt32(),

@@ -13,7 +13,7 @@ internal sealed partial class MixedEffects
     {
         var excess = 0.0;
         for (var j = 1; j < Terms; j++)
-            excess = Math.Max(excess, InputExcess(j, terms[j]));
+            excess = double.MaxNative(excess, InputExcess(j, terms[j]));
         return excess;
     }
 

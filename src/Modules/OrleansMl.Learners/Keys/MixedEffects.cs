@@ -286,10 +286,10 @@ internal sealed partial class MixedEffects
     private double ScaleWeight(int term) => ScaleWeights?[term] ?? Events;
 
     // The prior of the offset has heavy tails: a key that is far from all others is not shrunk towards them.
-    private double PriorPrecision(int term, double[] sums)
+    private double OffsetPrecision(double[] sums)
     {
-        var precision = PriorPrecision(term);
-        if (term > 0 || IsBinary || sums[0] < 1)
+        var precision = PriorPrecision(0);
+        if (IsBinary || sums[0] < 1)
             return precision;
 
         var mean = sums[Triangle] / sums[0];
@@ -300,7 +300,7 @@ internal sealed partial class MixedEffects
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private double PriorPrecision(int term) =>
-        Math.Clamp(
+        double.ClampNative(
             (Evidence[term] + PriorWeight)
                 / (SquaredWeights[term] + (PriorWeight * InitialVariance(term))),
             IsBinary ? MinBinaryPrecision : MinPrecision,
@@ -327,18 +327,24 @@ internal sealed partial class MixedEffects
         var n = Terms;
         Span<double> scales = stackalloc double[NormalEquations.StrideOf(n)];
         Span<double> precisions = stackalloc double[n];
-        for (var j = 0; j < n; j++)
+        deviations[0] = 1;
+        scales[0] = 1;
+        precisions[0] = OffsetPrecision(sums);
+        for (var j = 1; j < n; j++)
         {
-            deviations[j] = j == 0 ? 1 : Deviation(j);
-            scales[j] = deviations[j] > 0 ? 1 / deviations[j] : 0;
-            precisions[j] = j == 0 ? PriorPrecision(j, sums) : PriorPrecision(j);
+            var deviation = Deviation(j);
+            deviations[j] = deviation;
+            scales[j] = deviation > 0 ? 1 / deviation : 0;
+            precisions[j] = PriorPrecision(j);
         }
 
-        KeySums.Standardize(sums, Means, scales, equations);
+        var means = Means;
+        KeySums.Standardize(sums, means, scales, equations);
         for (var k = 0; k < terms.Length; k++)
         {
-            terms[k] = KeyCorrection.Limit(terms[k], Means[k], deviations[k]);
-            equations[k][n + 1] = (terms[k] - Means[k]) * scales[k];
+            var term = KeyCorrection.Limit(terms[k], means[k], deviations[k]);
+            terms[k] = term;
+            equations[k][n + 1] = (term - means[k]) * scales[k];
         }
 
         return equations.Eliminate(precisions);
@@ -418,12 +424,11 @@ internal sealed partial class MixedEffects
         double variance
     )
     {
-        var evidence = Math.Clamp(1 - (variance * PriorPrecision(term, sums)), 0, 1);
+        var precision = PriorPrecision(term);
+        var own = term == 0 ? OffsetPrecision(sums) : precision;
+        var evidence = double.ClampNative(1 - (variance * own), 0, 1);
         return (
-            Math.Min(
-                weight * weight / Noise,
-                MaxSquaredDeviations * evidence / PriorPrecision(term)
-            ),
+            double.MinNative(weight * weight / Noise, MaxSquaredDeviations * evidence / precision),
             evidence
         );
     }
@@ -452,13 +457,17 @@ internal sealed partial class MixedEffects
             );
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void UpdateScale(int term, double value, double influence)
     {
         ScaleWeights ??= [.. Enumerable.Repeat<double>(Events, Terms)];
-        ScaleWeights[term] += influence;
-        var step = influence / Math.Min(ScaleWeights[term], MaxScaleWeight);
-        var difference = value - Means[term];
-        Means[term] += step * difference;
-        Variances[term] = (1 - step) * (Variances[term] + (step * difference * difference));
+        ref var weight = ref ScaleWeights[term];
+        ref var mean = ref Means[term];
+        ref var variance = ref Variances[term];
+        weight += influence;
+        var step = influence / double.MinNative(weight, MaxScaleWeight);
+        var difference = value - mean;
+        mean += step * difference;
+        variance = (1 - step) * (variance + (step * difference * difference));
     }
 }

@@ -40,7 +40,7 @@ internal readonly ref struct NormalEquations(int size, Span<double> cells)
             var row = this[k];
 
             // Only rounding can make the pivot negative.
-            var reciprocal = 1 / (Math.Max(row[k], 0) + precisions[k]);
+            var reciprocal = 1 / (double.MaxNative(row[k], 0) + precisions[k]);
             row[k] = reciprocal;
             mean += row[size + 1] * row[size] * reciprocal;
             variance += row[size + 1] * row[size + 1] * reciprocal;
@@ -64,19 +64,23 @@ internal readonly ref struct NormalEquations(int size, Span<double> cells)
     /// <summary>Computes the first elements of the diagonal of A⁻¹ after the elimination, one in each lane.</summary>
     public void ComputeVariances(Span<double> variances)
     {
-        Span<Vector<double>> factors = stackalloc Vector<double>[size];
+        Span<Vector<double>> units = stackalloc Vector<double>[size];
         for (var first = 0; first < variances.Length; first += Vector<double>.Count)
         {
+            for (var k = first; k < size; k++)
+                units[k] =
+                    Vector.Equals<double>(Vector<double>.Indices, Vector.Create<double>(k - first))
+                    & Vector<double>.One;
+
+            // Updating all later rows at once keeps the subtractions independent of each other.
             var variance = Vector<double>.Zero;
             for (var k = first; k < size; k++)
             {
-                var unit =
-                    Vector.Equals<double>(Vector<double>.Indices, Vector.Create<double>(k - first))
-                    & Vector<double>.One;
-                for (var i = first; i < k; i++)
-                    unit -= factors[i] * _cells[(i * _stride) + k];
-                factors[k] = unit * _cells[(k * _stride) + k];
-                variance += unit * factors[k];
+                var row = this[k][..units.Length];
+                var factor = units[k] * row[k];
+                variance += units[k] * factor;
+                for (var j = k + 1; j < units.Length; j++)
+                    units[j] -= factor * row[j];
             }
 
             for (var i = first; i < Math.Min(variances.Length, first + Vector<double>.Count); i++)

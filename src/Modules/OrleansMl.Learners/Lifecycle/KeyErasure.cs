@@ -24,7 +24,7 @@ public static class KeyErasure
             key,
             fields,
             stored.Events,
-            stored.Samples.ConvertAll(sample => (sample.Position, sample.Row)),
+            [.. stored.Samples.Select(sample => (sample.Position, sample.Row))],
             stored.ListRecent().ConvertAll(recent => recent.Position)
         );
     }

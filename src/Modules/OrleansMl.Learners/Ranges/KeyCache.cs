@@ -105,7 +105,7 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
     }
 
     /// <summary>Serializes the changed keys lazily, sorted so that the database writes neighboring pages. The loop calls it without the lock.</summary>
-    public IEnumerable<(StoredKey Row, byte[] State)> Serialize()
+    public IEnumerable<(StoredKey Row, byte[] State)> Serialize(KeyFormat format)
     {
         var changes = _changes;
         var sorted = _changed.OrderBy(entry => entry.Key, StringComparer.Ordinal).ToList();
@@ -131,7 +131,7 @@ internal sealed class KeyCache(RangeSession session, IKeyStore store, bool isEmp
                 // Even an attempt that seems to fail may have stored the key.
                 var row = entry.Row with { IsNew = entry.IsNew };
                 entry.IsNew = false;
-                return (row, entry.State.ToBytes(buffer));
+                return (row, entry.State.ToBytes(format, buffer));
             }
         }
     }

@@ -19,9 +19,7 @@ internal sealed partial class RangeKeys
     private const long MaxChangedBytes = 32 << 20;
     private const long MaxUnstoredEvents = 250_000;
     private const int MaxUnstoredDead = 1_000;
-    private const int MinPageSize = 32;
-    private const int MaxPageSize = 2_000;
-    private const int PageBytes = 280_000;
+    private const int MaxBatchEvents = 2_000;
     private static readonly TimeSpan DeadLetterDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MonitoringDelay = TimeSpan.FromSeconds(5);
 
@@ -32,6 +30,7 @@ internal sealed partial class RangeKeys
     private readonly RangeServices _services;
     private readonly RangeState _state;
     private readonly KeyCache _cache;
+    private readonly EventFeed _feed;
     private readonly LearnerMonitor? _monitor;
     private readonly TopicSpec _topic;
     private readonly long _replayEnd;
@@ -42,7 +41,6 @@ internal sealed partial class RangeKeys
     private long _keys;
     private DateTimeOffset? _checkpointAt;
     private long _sweptAt;
-    private int _pageSize = MinPageSize;
 
     public RangeKeys(OpenedRange opened, ConsumerGroupSnapshot group, RangeServices services)
     {
@@ -62,6 +60,12 @@ internal sealed partial class RangeKeys
         _sweptAt = OpenedAt;
         _checkedAt = OpenedAt;
         _cache = new(_session, services.Store, isEmpty: _keys == 0) { Now = OpenedAt };
+        _feed = new(
+            _session,
+            services.Store,
+            Version is null ? EventChecks.MaxBatch : MaxBatchEvents,
+            withIds: Version is null
+        );
         Alerts = new(_session.Lease, group, services);
         if (Binding.Model is not { } model)
             return;
@@ -94,29 +98,11 @@ internal sealed partial class RangeKeys
     /// <summary>Learns the next events, and returns whether there may be more.</summary>
     public async Task<bool> LearnNextAsync(CancellationToken cancellationToken)
     {
-        var page = await _services.Store.FetchAsync(
-            _session,
-            Position,
-            _pageSize,
-            withIds: Version is null,
-            cancellationToken
-        );
-
-        // Larger pages would block reads for too long, or be cut off after the database has sent them.
-        var bytes = page.Events.Sum(logged => logged.Message.Data.Length + 1);
-        if (bytes > 0)
-            _pageSize = (int)
-                Math.Clamp(
-                    (long)PageBytes * page.Events.Count / bytes,
-                    MinPageSize,
-                    Version is null ? EventChecks.MaxBatch : MaxPageSize
-                );
-
-        var isRetry = page.Retried.Count > 0;
-        if ((isRetry ? page.Retried : page.Events) is not [_, ..] events)
+        var (events, isRetry, end) = await _feed.ReadAsync(Position, cancellationToken);
+        if (events.Count == 0)
         {
             // Erased events leave a gap.
-            Advance(page.End);
+            Advance(end);
             return false;
         }
 
@@ -169,7 +155,7 @@ internal sealed partial class RangeKeys
             ScheduleCheckpoint(
                 isRetry || _dead.Count >= MaxUnstoredDead ? TimeSpan.MinValue : DeadLetterDelay
             );
-        return isRetry || Position < page.End;
+        return isRetry || Position < end;
     }
 
     public async Task CheckSilenceAsync(CancellationToken cancellationToken)
@@ -224,6 +210,7 @@ internal sealed partial class RangeKeys
 
         // Once the position is stored, nothing would repeat these alerts.
         await Alerts.PublishAsync(cancellationToken);
+        var isUpgrading = await _services.Upgrade.IsOpenAsync(cancellationToken);
         var commit = new EventCommit(_stored, Position)
         {
             Dead = [.. _dead],
@@ -236,7 +223,7 @@ internal sealed partial class RangeKeys
             _session,
             commit,
             state,
-            _cache.Serialize(),
+            _cache.Serialize(isUpgrading ? KeyFormat.Plain : KeyFormat.Compact),
             new(_spec.Online.PerKey, _resets),
             cancellationToken
         );

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Learners.Control;
@@ -31,6 +32,7 @@ internal sealed record RangeServices(
     IPredictionJson Json,
     IProjects Projects,
     IQualityStore Quality,
+    IClusterUpgrade Upgrade,
     IGrainFactory Grains,
     IOptions<EventConsumerOptions> Options,
     IHostApplicationLifetime Lifetime,

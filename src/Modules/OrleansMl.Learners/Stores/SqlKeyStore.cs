@@ -127,14 +127,14 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
                 }
 
                 var stored = new PartitionEvents(connection, lease.Group.Topic, lease.Partition);
-                var events = await stored.ReadAsync(
+                var blocks = await stored.ReadBlocksAsync(
                     Math.Max(from, first),
                     end,
                     max,
-                    token,
-                    withIds
+                    withIds,
+                    token
                 );
-                return new RangePage(end, events, []);
+                return new RangePage(end, blocks, []);
             },
             cancellationToken
         );
@@ -211,6 +211,7 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
             cancellationToken
         );
 
+    // Here and below, the first condition lets the database use the partial index.
     public Task<IReadOnlyList<StoredKey>> ListTopAsync(
         PartitionLease lease,
         bool isWorst,
@@ -218,12 +219,13 @@ internal sealed partial class SqlKeyStore(Database database, EventRows rows, Tim
         CancellationToken cancellationToken
     ) =>
         ListAsync(
-            isWorst ? "gain < 0 ORDER BY gain" : "gain > 0 ORDER BY gain DESC",
+            isWorst
+                ? "gain <> 0 AND gain < 0 ORDER BY gain"
+                : "gain <> 0 AND gain > 0 ORDER BY gain DESC",
             [.. RangeOf(lease), ("max", max)],
             cancellationToken
         );
 
-    // The first condition lets the database use the partial index.
     public Task<IReadOnlyList<StoredKey>> ListByArrivalAsync(
         PartitionLease lease,
         long afterTicks,

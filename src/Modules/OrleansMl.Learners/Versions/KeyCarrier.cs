@@ -58,12 +58,7 @@ internal sealed class KeyCarrier(
         copy.Backup = keepsBackup ? key.Backup : own;
         if (copy.Backup!.BaseVersionId == target.Id)
             copy.Backup = null;
-        foreach (var (i, sample) in key.Samples.Index())
-            copy.Samples[i] = sample with
-            {
-                Score = scored[i]?[1] ?? double.NaN,
-                BackupScore = keepsBackup ? sample.BackupScore : sample.Score,
-            };
+        copy.Samples.Rescore(i => scored[i]?[1] ?? double.NaN, keepsBackup);
         return (copy, slopes);
     }
 

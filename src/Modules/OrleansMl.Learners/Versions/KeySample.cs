@@ -11,26 +11,4 @@ internal readonly record struct KeySample(
     double Moment,
     double Score,
     double BackupScore = double.NaN
-)
-{
-    public static KeySample Read(BinaryReader reader) =>
-        new(
-            reader.ReadBytes(reader.ReadUInt16()),
-            reader.ReadInt64(),
-            reader.ReadDouble(),
-            reader.ReadDouble(),
-            reader.ReadDouble(),
-            reader.ReadDouble()
-        );
-
-    public void Write(BinaryWriter writer)
-    {
-        writer.Write((ushort)Row.Length);
-        writer.Write(Row.Span);
-        writer.Write(Position);
-        writer.Write(Weight);
-        writer.Write(Moment);
-        writer.Write(Score);
-        writer.Write(BackupScore);
-    }
-}
+);

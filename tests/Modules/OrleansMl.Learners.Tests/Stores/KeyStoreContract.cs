@@ -8,7 +8,7 @@ using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Learners.Tests.Stores;
 
-public abstract class KeyStoreContract(DatabaseProvider provider, PostgresServer postgres)
+public abstract partial class KeyStoreContract(DatabaseProvider provider, PostgresServer postgres)
     : DatabaseTest(provider, postgres)
 {
     private static readonly GroupId Group = new("in", "g");
@@ -17,7 +17,7 @@ public abstract class KeyStoreContract(DatabaseProvider provider, PostgresServer
 
     private IConsumerGroups Groups => Db.Get<IConsumerGroups>();
 
-    private IKeyStore Keys => Db.Get<IKeyStore>();
+    protected IKeyStore Keys => Db.Get<IKeyStore>();
 
     [Fact]
     public async Task A_learner_reads_across_a_gap_that_is_longer_than_its_page()
@@ -43,8 +43,11 @@ public abstract class KeyStoreContract(DatabaseProvider provider, PostgresServer
         var page = await Keys.FetchAsync(session, from: 0, max: 2, withIds: true, Token);
         var rest = await Keys.FetchAsync(session, from: 8, max: 2, withIds: true, Token);
 
-        Assert.Equal(["6", "7"], page.Events.Select(logged => logged.Message.Id));
-        Assert.Empty(rest.Events);
+        Assert.Equal(
+            ["6", "7"],
+            page.Blocks.SelectMany(block => block).Select(logged => logged.Message.Id)
+        );
+        Assert.Empty(rest.Blocks);
         Assert.Equal(12, rest.End);
     }
 
@@ -70,7 +73,25 @@ public abstract class KeyStoreContract(DatabaseProvider provider, PostgresServer
             Keys.CommitAsync(session, new(0, 0), "{}", keys, resets: null, Token);
     }
 
-    private async Task<RangeSession> OpenKeysAsync()
+    [Fact]
+    public async Task The_best_and_the_worst_keys_are_listed_in_order()
+    {
+        var session = await OpenKeysAsync();
+        var keys = Enumerable
+            .Range(-3, 7)
+            .Select(gain =>
+                (new StoredKey($"{gain + 3}", 1, gain, 0) { IsNew = true }, new byte[1])
+            );
+        await Keys.CommitAsync(session, new(0, 0), "{}", keys, resets: null, Token);
+
+        var best = await Keys.ListTopAsync(session.Lease, isWorst: false, max: 2, Token);
+        var worst = await Keys.ListTopAsync(session.Lease, isWorst: true, max: 9, Token);
+
+        Assert.Equal([3, 2], best.Select(key => key.Gain));
+        Assert.Equal([-3, -2, -1], worst.Select(key => key.Gain));
+    }
+
+    protected async Task<RangeSession> OpenKeysAsync()
     {
         await Log.PutTopicAsync("in", new TopicSpec { Partitions = 1 }, Token);
         await Groups.PutAsync(
