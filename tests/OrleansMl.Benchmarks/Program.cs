@@ -7,6 +7,7 @@ using OrleansMl.Benchmarks.Events;
 using OrleansMl.Benchmarks.Features;
 using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Labels;
+using OrleansMl.Benchmarks.Matrix;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Benchmarks.Overhead;
 using OrleansMl.Benchmarks.Pretrained;
@@ -23,6 +24,7 @@ return await BenchCommand.RunAsync(
     args,
     new Dictionary<string, Func<BenchOptions, CancellationToken, Task<BenchReport>>>
     {
+        ["matrix"] = MatrixBench.RunAsync,
         ["training"] = TrainingBench.RunAsync,
         ["graphs"] = GraphsBench.RunAsync,
         ["pretrained"] = PretrainedBench.RunAsync,

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Text.Json;
 
 namespace OrleansMl.Benchmarks;
@@ -47,6 +48,19 @@ internal static class PythonPeer
             : $"name a Python that has {string.Join(", ", missing)} with --python (got '{options.Python}')";
     }
 
+    /// <summary>Starts a script that reads requests from its input.</summary>
+    public static Process Start(BenchOptions options, string script, IEnumerable<string> arguments)
+    {
+        var start = new ProcessStartInfo(options.Python, [PathOf(script), .. arguments])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
+        foreach (var (name, value) in OneThread)
+            start.Environment[name] = value;
+        return Process.Start(start)!;
+    }
+
     /// <summary>Runs the script and returns the JSON object on the last line of its output.</summary>
     /// <exception cref="InvalidOperationException">The script failed; the message has its error output.</exception>
     public static Task<JsonElement> RunAsync(
@@ -57,8 +71,11 @@ internal static class PythonPeer
     ) =>
         Measurement.RunAsync(
             options.Python,
-            [Path.Combine(AppContext.BaseDirectory, "peers", script), .. arguments],
+            [PathOf(script), .. arguments],
             OneThread,
             cancellationToken
         );
+
+    private static string PathOf(string script) =>
+        Path.Combine(AppContext.BaseDirectory, "peers", script);
 }

@@ -159,7 +159,15 @@ internal sealed class BenchSilo : IAsyncDisposable
 
     /// <summary>Runs <c>oml</c> against it.</summary>
     /// <returns>What it printed.</returns>
-    public async Task<string> OmlAsync(
+    public Task<string> OmlAsync(
+        IReadOnlyList<string> arguments,
+        CancellationToken cancellationToken
+    ) => OmlAsync(Url, ApiKey, arguments, cancellationToken);
+
+    /// <summary>The same against any silo.</summary>
+    public static async Task<string> OmlAsync(
+        Uri url,
+        string? apiKey,
         IReadOnlyList<string> arguments,
         CancellationToken cancellationToken
     )
@@ -170,8 +178,8 @@ internal sealed class BenchSilo : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.Environment["OML_URL"] = Url.ToString();
-        start.Environment["OML_API_KEY"] = ApiKey;
+        start.Environment["OML_URL"] = url.ToString();
+        start.Environment["OML_API_KEY"] = apiKey;
         using var oml = Process.Start(start)!;
         var output = oml.StandardOutput.ReadToEndAsync(cancellationToken);
         var errors = oml.StandardError.ReadToEndAsync(cancellationToken);

@@ -1,16 +1,21 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 
 namespace OrleansMl.Benchmarks.Operations;
 
 /// <summary>Reads the CPU time and memory of a process and its children from Linux's <c>/proc</c>.</summary>
-internal static class ProcessTree
+internal static partial class ProcessTree
 {
     private const double TicksPerSecond = 100;
 
     /// <summary>Returns the CPU time of a process, of its running children and of those that have exited.</summary>
-    public static TimeSpan ProcessorTime(string processId)
+    public static TimeSpan ProcessorTime(string processId) =>
+        ReadClock(processId) + ProcessorTimeOfChildren(processId);
+
+    /// <summary>Returns the CPU time of a process's running children and of those that have exited.</summary>
+    public static TimeSpan ProcessorTimeOfChildren(string processId)
     {
-        var ticks = 0L;
+        var time = TimeSpan.Zero;
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
             var id = Path.GetFileName(folder);
@@ -18,10 +23,14 @@ internal static class ProcessTree
                 continue;
 
             // After the name: the state, the parent, nine other fields, then user and system time, its own and its exited children's.
+            if (fields[1] == processId)
+                time += ReadClock(id);
             if (id == processId || fields[1] == processId)
-                ticks += fields[11..15].Sum(time => long.Parse(time, CultureInfo.InvariantCulture));
+                time += TimeSpan.FromSeconds(
+                    fields[13..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture)) / TicksPerSecond
+                );
         }
-        return TimeSpan.FromSeconds(ticks / TicksPerSecond);
+        return time;
     }
 
     /// <summary>Returns the resident memory of the running children of some processes.</summary>
@@ -38,6 +47,25 @@ internal static class ProcessTree
                 * Environment.SystemPageSize
             );
     }
+
+    /// <summary>Reads a process's CPU clock, which counts nanoseconds, unlike the ticks in <c>/proc</c>. Zero if the process has exited.</summary>
+    private static unsafe TimeSpan ReadClock(string processId)
+    {
+        var time = stackalloc long[2];
+        return
+            GetClockId(int.Parse(processId, CultureInfo.InvariantCulture), out var clock) == 0
+            && GetTime(clock, time) == 0
+            ? TimeSpan.FromSeconds(time[0]) + TimeSpan.FromTicks(time[1] / TimeSpan.NanosecondsPerTick)
+            : TimeSpan.Zero;
+    }
+
+    [LibraryImport("libc", EntryPoint = "clock_getcpuclockid")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int GetClockId(int processId, out int clock);
+
+    [LibraryImport("libc", EntryPoint = "clock_gettime")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static unsafe partial int GetTime(int clock, long* time);
 
     /// <summary>Returns the fields that follow the process's name, or null if the process has exited.</summary>
     private static string[]? ReadFields(string folder)

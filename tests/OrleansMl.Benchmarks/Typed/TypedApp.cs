@@ -120,10 +120,8 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
 
         var grain = Get<IGrainFactory>().GetGrain<ITypedBenchGrain>(Model);
         var stored = await CountStoredAsync(cancellationToken);
-        var compiled = JitInfo.GetCompilationTime();
-        var server = database.ServerProcessorTime;
-        var own = Environment.CpuUsage.TotalTime;
-
+        return await MeasureAsync(count, async () =>
+        {
         if (work is TypedWork.Untracked or TypedWork.Tracked or TypedWork.LoneCaller)
             Accuracy = (double)await grain.PredictAsync(count) / count;
         if (work is TypedWork.Tracked)
@@ -144,6 +142,17 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
             _cases += count;
             await _loop!.WaitForRowsAsync(count, cancellationToken);
         }
+        });
+    }
+
+    /// <summary>Returns the CPU time of one of some calls.</summary>
+    public async Task<TypedCost> MeasureAsync(int count, Func<Task> calls)
+    {
+        var compiled = JitInfo.GetCompilationTime();
+        var server = database.ServerProcessorTime;
+        var own = Environment.CpuUsage.TotalTime;
+
+        await calls();
 
         return new TypedCost(
             (Environment.CpuUsage.TotalTime - own).TotalMicroseconds / count,

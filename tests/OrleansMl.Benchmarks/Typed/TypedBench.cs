@@ -21,6 +21,9 @@ internal static class TypedBench
         if (options.Only is ShopBench.Part or ShopBench.KnownPart)
             return await ShopBench.RunAsync(options, cancellationToken);
 
+        if (options.Only is AddedCostBench.TrackingPart or AddedCostBench.WindowsPart)
+            return await AddedCostBench.RunAsync(options, cancellationToken);
+
         if (options.Only is RuleBench.Part)
             return await RuleBench.RunAsync(options, cancellationToken);
 
@@ -137,7 +140,7 @@ internal static class TypedBench
         return row with { Note = $"accuracy {app.Accuracy:F3}, FastTree's {peer.Accuracy:F3}" };
     }
 
-    private static async Task<BenchRow> CompareAsync(
+    public static async Task<BenchRow> CompareAsync(
         string name,
         Func<Task<TypedCost>> measure,
         Func<Task<TypedCost>>? measurePeer,
