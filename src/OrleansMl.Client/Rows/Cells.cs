@@ -9,6 +9,7 @@ namespace OrleansMl.Client.Rows;
 internal static class Cells
 {
     private const int MaxEnumNames = 10_000;
+    private const int MaxFloatLength = 32;
 
     private static readonly ConcurrentDictionary<Enum, string> EnumNames = new();
 
@@ -31,7 +32,7 @@ internal static class Cells
             double number => number,
             TimeSpan duration => duration.TotalSeconds,
             TimeOnly time => time.ToTimeSpan().TotalSeconds,
-            float or Half => double.Parse(ToText(value), CultureInfo.InvariantCulture),
+            float or Half => AsPrinted((ISpanFormattable)value),
             _ => Convert.ToDouble(value, CultureInfo.InvariantCulture),
         };
 
@@ -75,6 +76,13 @@ internal static class Cells
         };
         return (ticks / TimeSpan.TicksPerMicrosecond)
             - (DateTime.UnixEpoch.Ticks / TimeSpan.TicksPerMicrosecond);
+    }
+
+    private static double AsPrinted(ISpanFormattable number)
+    {
+        Span<char> text = stackalloc char[MaxFloatLength];
+        number.TryFormat(text, out var length, [], CultureInfo.InvariantCulture);
+        return double.Parse(text[..length], CultureInfo.InvariantCulture);
     }
 
     // The serializer knows [JsonStringEnumMemberName], but is too slow for each prediction.

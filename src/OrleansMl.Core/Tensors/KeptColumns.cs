@@ -15,6 +15,7 @@ public static class KeptColumns
 
     // An entry lives as long as the version's signature is cached.
     private static readonly ConditionalWeakTable<ModelSignature, ModelSignature> Extended = [];
+    private static readonly ConditionalWeakTable<ModelSignature, InputIndex> Indexes = [];
     private static readonly ConditionalWeakTable<RetrainingPolicy, string[]> OfPolicies = [];
     private static readonly ConditionalWeakTable<RetrainingPolicy, string[]> Accepted = [];
 
@@ -93,22 +94,26 @@ public static class KeptColumns
     )
     {
         var named = WithCandidates(policy);
-        var hasViews = model.Inputs.Any(input => input.Feature is not null);
-        List<InferenceTensor> rest = [];
+        var (inputs, hasViews) = Indexes.GetOrAdd(callers, InputIndex.Of, model);
+        List<InferenceTensor> rest = new(request.Inputs.Count);
         List<KeptColumn> kept = [];
         foreach (var tensor in request.Inputs)
         {
+            var (accepted, isInput) = inputs.GetValueOrDefault(tensor.Name);
+            if (isInput)
+            {
+                rest.Add(tensor);
+                continue;
+            }
+
             var column = LookupKeys.ColumnOf(tensor.Name);
-            var accepted = callers.Inputs.FirstOrDefault(input => input.Name == tensor.Name);
-            var isLookup = accepted is null
-                ? hasViews && column != tensor.Name
-                : model.Inputs.All(input => input.Name != tensor.Name);
+            var isLookup = accepted is not null || (hasViews && column != tensor.Name);
             var isKept = accepted is null && named.Contains(column);
             if (isLookup || !isKept)
                 rest.Add(tensor);
             if (
                 (isKept || (isLookup && ElementTexts.CanRead(tensor)))
-                && !kept.Exists(other => other.Column == column)
+                && !Contains(kept, column)
             )
                 kept.Add(
                     new(
@@ -125,6 +130,10 @@ public static class KeptColumns
 
         return (request with { Inputs = rest }, kept);
     }
+
+    // Apart from Take, where the closure would be created for every tensor.
+    private static bool Contains(List<KeptColumn> kept, string column) =>
+        kept.Exists(other => other.Column == column);
 
     private static string[] List(RetrainingPolicy policy) =>
         [
@@ -159,5 +168,23 @@ public static class KeptColumns
                 throw new InvalidInputException($"'{tensor.Name}' is the key: {problem}");
         }
         return values;
+    }
+
+    /// <param name="Inputs">What callers may send by its name, and whether the model's file takes it.</param>
+    private sealed record InputIndex(
+        Dictionary<string, (TensorSignature? Accepted, bool IsInput)> Inputs,
+        bool HasViews
+    )
+    {
+        public static InputIndex Of(ModelSignature callers, ModelSignature model) =>
+            new(
+                callers
+                    .Inputs.DistinctBy(input => input.Name)
+                    .ToDictionary(
+                        input => input.Name,
+                        (TensorSignature?, bool) (input) => (input, model.Inputs.Any(own => own.Name == input.Name))
+                    ),
+                model.Inputs.Any(input => input.Feature is not null)
+            );
     }
 }

@@ -88,7 +88,7 @@ internal readonly record struct Instruction(
                 Operation.Modulo => Store(Wrap(Load(a) % Load(b), Load(b))),
                 Operation.EqualIntegers => Load(a) == Load(b) ? 1 : 0,
                 Operation.WrapIndex => Store(Wrap(Load(a), Load(b))),
-                Operation.IntegerToDouble => Load(a),
+                Operation.IntegerToDouble => next.IsSingle ? (float)Load(a) : (double)Load(a),
                 _ => next.Table!.TryGetValue(Load(a), out var entry) ? entry : b,
             };
             row[next.Target] = next.IsSingle ? (float)result : result;

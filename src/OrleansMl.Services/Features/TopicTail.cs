@@ -193,6 +193,8 @@ internal sealed partial class TopicTail : IDisposable
     private async Task FollowAsync()
     {
         var stop = _stop.Token;
+        var follower = new TopicFollower(_topic, TryTake);
+        _signals.Add(follower);
         while (!stop.IsCancellationRequested)
         {
             try
@@ -202,7 +204,7 @@ internal sealed partial class TopicTail : IDisposable
                     await _republish(stop);
                     _isRepublishing = true;
                 }
-                var signal = _signals.NextAsync(_topic);
+                var signal = follower.NextAsync();
                 if (!await ReadInTurnAsync(stop))
                     await TimedWait.ForAsync(signal, PollInterval, _time, stop);
             }
@@ -217,10 +219,41 @@ internal sealed partial class TopicTail : IDisposable
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
+        _signals.Remove(follower);
         await _reading.WaitAsync(CancellationToken.None);
         _hasEnded = true;
         _rows.Dispose();
         _reading.Release();
+    }
+
+    /// <summary>Adds the events of one of this silo's commits, if they follow those that were read. Otherwise the topic must be read.</summary>
+    private bool TryTake(IReadOnlyList<LoggedEvent> events)
+    {
+        if (!_reading.Wait(0, CancellationToken.None))
+            return false;
+
+        try
+        {
+            var next = _next.Next.ToArray();
+            foreach (var (partition, position, _, _) in events)
+            {
+                if (_hasEnded || partition >= next.Length || position != next[partition]++)
+                    return false;
+            }
+
+            Add(events);
+            _next = new(next);
+            return !_needsWiderColumns || _isRepublishing;
+        }
+        catch (Exception error)
+        {
+            LogAway(error, _topic);
+            return false;
+        }
+        finally
+        {
+            _reading.Release();
+        }
     }
 
     private async Task<bool> ReadAsync(CancellationToken cancellationToken)

@@ -356,7 +356,7 @@ internal sealed partial class PredictionLog(
             predictions.Select(waiting => waiting.Version.Version),
             cancellationToken
         );
-        List<LoggedPrediction> rows = [];
+        List<LoggedPrediction> rows = new(predictions.Sum(waiting => waiting.Rows));
         foreach (var waiting in predictions)
         {
             if (!evaluators.TryGetValue(waiting.Version.Version, out var evaluator))
@@ -373,27 +373,20 @@ internal sealed partial class PredictionLog(
 
             var id = waiting.Id.ToString();
             var at = DateTimeOffset.FromUnixTimeMilliseconds(waiting.Id.Milliseconds);
-            var logged = values.Select(
-                (value, row) =>
-                    new LoggedPrediction(
-                        id,
-                        row,
-                        waiting.Version.Version,
-                        waiting.Reference,
-                        at,
-                        value
-                    )
-            );
-            rows.AddRange(
-                waiting.Served is { } served
-                    ? await inputs.AddToAsync(
-                        [.. logged],
-                        waiting.Version,
-                        served,
-                        cancellationToken
-                    )
-                    : logged
-            );
+            var served = waiting.Served is { } request
+                ? await inputs.WriteAsync(values.Count, waiting.Version, request, cancellationToken)
+                : null;
+            for (var row = 0; row < values.Count; row++)
+            {
+                if (served is null || served[row].Json is not null)
+                    rows.Add(
+                        new(id, row, waiting.Version.Version, waiting.Reference, at, values[row])
+                        {
+                            Inputs = served?[row].Json,
+                            Key = served?[row].Key,
+                        }
+                    );
+            }
         }
         if (rows.Count == 0)
             return;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Outcomes;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
@@ -9,16 +8,16 @@ using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>Adds the served inputs to the predictions of a model with continuous training. Thread-safe.</summary>
+/// <summary>Writes the inputs that continuous training stores with each prediction. Thread-safe.</summary>
 internal sealed class ServedInputs(
     ModelSignatures signatures,
     OutcomeAccess access,
     Suppressions? suppressions = null
 )
 {
-    /// <summary>Returns a request's rows with their inputs, except those of erased people.</summary>
-    public async ValueTask<IEnumerable<LoggedPrediction>> AddToAsync(
-        LoggedPrediction[] rows,
+    /// <summary>Returns the inputs and the key of each of a request's rows. The inputs of erased people are null.</summary>
+    public async ValueTask<(string? Json, string? Key)[]> WriteAsync(
+        int rows,
         ModelVersionId version,
         ServedRequest request,
         CancellationToken cancellationToken
@@ -36,13 +35,13 @@ internal sealed class ServedInputs(
             key = null;
         }
 
-        return rows.Zip(
-                ServedRows.Write(signature, request.Inputs.Read(), call, key, rows.Length),
-                (row, served) => row with { Inputs = served.Json, Key = served.Key }
-            )
-            .Where(row =>
-                erased is null || !JsonEraser.Concerns(erased, JsonElement.Parse(row.Inputs!))
-            );
+        (string? Json, string? Key)[] written = ServedRows.Write(signature, request.Inputs.Read(), call, key, rows)!;
+        for (var row = 0; erased is not null && row < rows; row++)
+        {
+            if (JsonEraser.Concerns(erased, JsonElement.Parse(written[row].Json!)))
+                written[row] = default;
+        }
+        return written;
     }
 
     // The key may name somebody else's case, so the row must not claim it. The value stays if it also identifies the person whose data

@@ -4,14 +4,14 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Services.Monitoring;
 
-/// <summary>Tensors that wait in a queue. They are packed into two arrays, because the garbage collector moves every object that waits.</summary>
+/// <summary>Tensors that wait in a queue. Their values are packed into one array, because the garbage collector moves every object that waits.</summary>
 internal readonly struct TensorCopy(TensorCopy.Header[] headers, byte[] data)
 {
     // The pool keeps far fewer arrays than a queue holds, so it is worthwhile only for the large object heap.
     private const int MinPooledBytes = 85_000;
 
-    private static readonly long[] OneValue = [1];
-    private static readonly long[] OneCell = [1, 1];
+    // A model's requests mostly have the same headers, which are larger than a row's values.
+    private static readonly Header[]?[] Recent = new Header[256][];
 
     public static long SizeOf(IReadOnlyList<InferenceTensor> tensors)
     {
@@ -23,24 +23,17 @@ internal readonly struct TensorCopy(TensorCopy.Header[] headers, byte[] data)
 
     public static TensorCopy Of(IReadOnlyList<InferenceTensor> tensors)
     {
-        var size = checked((int)SizeOf(tensors));
+        var size = checked((int)SizeOf(tensors) + (tensors.Count * sizeof(int)));
         var bytes = size < MinPooledBytes ? new byte[size] : ArrayPool<byte>.Shared.Rent(size);
-        var copied = new Header[tensors.Count];
         var rest = bytes.AsSpan();
-        for (var i = 0; i < copied.Length; i++)
+        for (var i = 0; i < tensors.Count; i++)
         {
-            var tensor = tensors[i];
-            var shape = tensor.Shape switch
-            {
-                [1] => OneValue,
-                [1, 1] => OneCell,
-                var other => other.ToArray(),
-            };
-            copied[i] = new Header(tensor.Name, tensor.Datatype, shape, tensor.Data.Length);
-            tensor.Data.Span.CopyTo(rest);
-            rest = rest[tensor.Data.Length..];
+            var values = tensors[i].Data.Span;
+            MemoryMarshal.Write(rest, values.Length);
+            values.CopyTo(rest[sizeof(int)..]);
+            rest = rest[(sizeof(int) + values.Length)..];
         }
-        return new TensorCopy(copied, bytes);
+        return new TensorCopy(tensors.Count == 0 ? [] : FindHeaders(tensors), bytes);
     }
 
     /// <summary>Returns tensors that are valid until <see cref="Release"/>.</summary>
@@ -50,15 +43,15 @@ internal readonly struct TensorCopy(TensorCopy.Header[] headers, byte[] data)
         var at = 0;
         for (var i = 0; i < tensors.Length; i++)
         {
-            var header = headers[i];
+            var length = MemoryMarshal.Read<int>(data.AsSpan(at));
             tensors[i] = new InferenceTensor
             {
-                Name = header.Name,
-                Datatype = header.Datatype,
-                Shape = header.Shape,
-                Data = data.AsMemory(at, header.Length),
+                Name = headers[i].Name,
+                Datatype = headers[i].Datatype,
+                Shape = headers[i].Shape,
+                Data = data.AsMemory(at + sizeof(int), length),
             };
-            at += header.Length;
+            at += sizeof(int) + length;
         }
         return tensors;
     }
@@ -70,6 +63,21 @@ internal readonly struct TensorCopy(TensorCopy.Header[] headers, byte[] data)
             ArrayPool<byte>.Shared.Return(data);
     }
 
-    [StructLayout(LayoutKind.Auto)]
-    internal readonly record struct Header(string Name, string Datatype, long[] Shape, int Length);
+    private static Header[] FindHeaders(IReadOnlyList<InferenceTensor> tensors)
+    {
+        var slot = (uint)HashCode.Combine(tensors.Count, tensors[0].Name, tensors[^1].Name) % Recent.Length;
+        var recent = Recent[slot];
+        var isSame = recent?.Length == tensors.Count;
+        for (var i = 0; isSame && i < tensors.Count; i++)
+            isSame = recent![i].Describes(tensors[i]);
+        return isSame
+            ? recent!
+            : Recent[slot] = [.. tensors.Select(tensor => new Header(tensor.Name, tensor.Datatype, [.. tensor.Shape]))];
+    }
+
+    internal readonly record struct Header(string Name, string Datatype, long[] Shape)
+    {
+        public bool Describes(InferenceTensor tensor) =>
+            tensor.Name == Name && tensor.Datatype == Datatype && Shape.SequenceEqual(tensor.Shape);
+    }
 }

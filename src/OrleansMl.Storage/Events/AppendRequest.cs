@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Core.Events;
 
 namespace OrleansMl.Storage.Events;
 
@@ -11,6 +12,9 @@ internal sealed class AppendRequest(IReadOnlyList<EventMessage> events)
     public int[] Partitions { get; init; } = [];
 
     public EventReceipt[] Receipts { get; set; } = [];
+
+    /// <summary>The events that are no duplicates.</summary>
+    public IReadOnlyList<LoggedEvent> Appended { get; set; } = [];
 
     /// <summary>Why the events were not stored. The transaction still stores those of other callers.</summary>
     public Exception? Rejection { get; set; }

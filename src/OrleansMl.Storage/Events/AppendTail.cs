@@ -35,9 +35,11 @@ internal sealed class AppendTail(string topic, TopicSpec spec, int eventCount)
             return;
         }
 
+        var first = Appended.Count;
         request.Receipts = new EventReceipt[request.Events.Count];
         for (var i = 0; i < request.Receipts.Length; i++)
             request.Receipts[i] = Place(request.Events[i], request.Partitions[i], now);
+        request.Appended = Appended[first..];
     }
 
     private EventReceipt Place(EventMessage message, int partition, DateTimeOffset now)

@@ -21,9 +21,10 @@ internal sealed partial class EventNotifier(
     private readonly HashSet<string> _pending = [];
     private bool _isSending;
 
-    public void Notify(string topic)
+    /// <inheritdoc cref="EventSignals.Raise(string, IReadOnlyList{LoggedEvent})"/>
+    public void Notify(string topic, IReadOnlyList<LoggedEvent>? committed = null)
     {
-        signals.Raise(topic);
+        signals.Raise(topic, committed);
         lock (_lock)
         {
             _pending.Add(topic);

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Core.Events;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
@@ -18,7 +19,7 @@ internal sealed class EventWriter(
     private readonly GroupedWrites<string, IReadOnlyList<EventMessage>, AppendRequest> _writes =
         new(database, time, "publish events", MaxGroupBytes, appender.AppendGroupAsync)
         {
-            OnCommitted = notifier.Notify,
+            OnCommitted = (topic, requests) => notifier.Notify(topic, FindAppended(requests)),
         };
 
     public async Task<IReadOnlyList<EventReceipt>> PublishAsync(
@@ -40,4 +41,10 @@ internal sealed class EventWriter(
         );
         return receipts;
     }
+
+    /// <summary>Returns null if there is a duplicate, which an attempt with an unconfirmed commit may have stored just now.</summary>
+    private static List<LoggedEvent>? FindAppended(AppendRequest[] requests) =>
+        Array.TrueForAll(requests, request => request.Appended.Count == request.Receipts.Length)
+            ? [.. requests.SelectMany(request => request.Appended)]
+            : null;
 }

@@ -137,7 +137,7 @@ internal sealed class SqlEventLog(
             "read events",
             async (connection, token) =>
             {
-                var partitions = await PartitionsAsync(connection, topic, token);
+                var partitions = await PartitionsAsync(database, connection, topic, token);
                 CheckCount(topic, from, partitions.Count);
                 var next = await EventCursors.FindStartAsync(
                     connection,
@@ -180,7 +180,7 @@ internal sealed class SqlEventLog(
             "read events in order",
             async (connection, token) =>
             {
-                var partitions = await PartitionsAsync(connection, topic, token);
+                var partitions = await PartitionsAsync(database, connection, topic, token);
                 CheckCount(topic, from, partitions.Count);
                 var start = await EventCursors.FindStartAsync(
                     connection,
@@ -233,7 +233,7 @@ internal sealed class SqlEventLog(
     ) =>
         database.ExecuteAsync(
             "find a position",
-            (connection, token) => ResolveAsync(connection, topic, position, token),
+            (connection, token) => ResolveAsync(database, connection, topic, position, token),
             cancellationToken
         );
 
@@ -250,7 +250,7 @@ internal sealed class SqlEventLog(
                     : await EventCursors.AddWatermarkAsync(
                         connection,
                         topic,
-                        await ResolveAsync(connection, topic, position, token),
+                        await ResolveAsync(database, connection, topic, position, token),
                         token
                     ),
             cancellationToken
@@ -261,13 +261,14 @@ internal sealed class SqlEventLog(
 
     /// <summary>As <see cref="ResolveAsync(string, string, CancellationToken)"/>, within a transaction.</summary>
     public static async Task<TopicPosition> ResolveAsync(
+        Database database,
         DbConnection connection,
         string topic,
         string position,
         CancellationToken token
     )
     {
-        var partitions = await PartitionsAsync(connection, topic, token);
+        var partitions = await PartitionsAsync(database, connection, topic, token);
         if (position == "earliest")
             return new TopicPosition([.. partitions.Select(p => p.First)]);
         if (position == "latest")
@@ -418,16 +419,20 @@ internal sealed class SqlEventLog(
         );
 
     private static async Task<List<TopicPartition>> PartitionsAsync(
+        Database database,
         DbConnection connection,
         string topic,
         CancellationToken token
     )
     {
-        var partitions = await connection.QueryAsync(
-            "SELECT part, first_position, next_position, bytes FROM oml_event_partition WHERE topic = @topic AND topic NOT LIKE '~%' ORDER BY part",
+        var partitions = await database.QueryAsync(
+            connection,
+            new SqlStatement(
+                "SELECT part, first_position, next_position, bytes FROM oml_event_partition WHERE topic = @topic AND topic NOT LIKE '~%' ORDER BY part",
+                ("topic", topic)
+            ),
             row => Partition(row, 0),
-            token,
-            ("topic", topic)
+            token
         );
         if (partitions.Count == 0)
             await EventRows.SpecAsync(connection, topic, token);

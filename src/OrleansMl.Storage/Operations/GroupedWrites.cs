@@ -67,7 +67,7 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     public (long Size, string Message) Capacity { get; init; } = (long.MaxValue, "");
 
     /// <summary>Called once per committed group, before its callers continue. It must neither block nor throw.</summary>
-    public Action<TKey>? OnCommitted { get; init; }
+    public Action<TKey, TResult[]>? OnCommitted { get; init; }
 
     /// <summary>Times the pauses between groups. A silo's simulated clock might never end them.</summary>
     public TimeProvider PauseClock { get; init; } = TimeProvider.System;
@@ -251,7 +251,7 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
                 },
                 cancellationToken
             );
-            OnCommitted?.Invoke(key);
+            OnCommitted?.Invoke(key, results);
             for (var i = 0; i < group.Length; i++)
                 group[i].TrySetResult(results[i]);
         }
