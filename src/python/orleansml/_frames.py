@@ -80,7 +80,7 @@ def columns_of(frame: pd.DataFrame) -> dict[str, "pd.Series[Any]"]:
     names = [_name_of(name) for name in frame.columns]
     if repeated := [name for name, count in Counter(names).items() if count > 1]:
         raise InvalidInputError(f"Column names must be unique, but {repeated[0]!r} is repeated. Rename one column.")
-    columns = {name: frame.iloc[:, i] for i, name in enumerate(names)}
+    columns = {name: values for name, (_, values) in zip(names, frame.items(), strict=True)}
 
     levels: dict[str, pd.Series[Any]] = {}
     for i, level in enumerate(frame.index.names):

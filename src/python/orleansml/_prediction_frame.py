@@ -91,11 +91,15 @@ class PredictionFrame:
         return [decoded[label] for label in labels]
 
 
+def is_task(signature: Json) -> bool:
+    """Whether the model does more than predict a column, as a forecast or a ranking does."""
+    return bool(signature.get("objective") or signature.get("horizon"))
+
+
 def _is_hidden(name: str, signature: Json) -> bool:
     """Auxiliary outputs are left out, except those that describe a task's prediction, such as a forecast's interval."""
     outputs = {output["name"]: output for output in signature["outputs"]}
-    is_task = signature.get("objective") or signature.get("horizon")
-    describes = is_task and name.startswith(f"{next(iter(outputs))}_")
+    describes = is_task(signature) and name.startswith(f"{next(iter(outputs))}_")
     return bool(outputs[name].get("auxiliary")) and not (describes and outputs[name]["shape"] == [-1])
 
 

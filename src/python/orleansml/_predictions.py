@@ -1,5 +1,6 @@
 """Predictions for DataFrames and arrays."""
 
+import functools
 import json
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -15,7 +16,7 @@ import pandas as pd
 
 from . import _frames, _image_rows, _instances, _kept_columns, _references
 from ._bodies import Body, json_body
-from ._prediction_frame import PredictionFrame
+from ._prediction_frame import PredictionFrame, is_task
 from ._transport import TRANSFER_TIMEOUT, Json, Transport, api, new_id, read_json
 from ._warnings import warn
 from .errors import DataWarning, InvalidInputError, NotFoundError, PermissionDeniedError
@@ -24,7 +25,10 @@ Rows: TypeAlias = "pd.DataFrame | pd.Series[Any] | npt.NDArray[Any] | Sequence[A
 OnError = Literal["raise", "coerce"]
 
 CHUNK_ROWS = 50_000
+# Up to this many rows, JSON costs less than writing, uploading and opening a Parquet file.
+_FEW_ROWS = 200
 ID_COLUMNS = ["prediction_id", "prediction_row"]
+_MAX_DESCRIPTIONS = 32
 _NOTES_SHOWN = 5
 _MATCHED_BY_POSITION = "The model has no column names"
 _PRINTABLE = "".join(map(chr, range(32, 127)))
@@ -32,6 +36,8 @@ _PRINTABLE = "".join(map(chr, range(32, 127)))
 # The kinds of values, as pandas names them, that JSON requests and tables read alike.
 _NUMBER_KINDS = {"integer", "floating", "mixed-integer-float"}
 _PLAIN_KINDS = {"BYTES": {"string"}, "BOOL": {"boolean"}}
+_KEY = {"datatype": "BYTES", "allowsMissing": True}
+_TIME = {"datatype": "INT64", "kind": "date", "allowsMissing": True}
 
 
 @dataclass
@@ -91,14 +97,8 @@ def predict(
         scored = _score_frame(call, rows, len(rows))
     elif arrays := _arrays_with_vectors(rows, columns_read_by(version) | kept):
         scored = _score_arrays(call, arrays)
-    elif needs_ids:
-        scored = _score_frame(call, rows, max(len(rows), 1))
-    elif len(rows) and has_traffic_policy(transport, name, reference):
-        scored = _score_frame_as_traffic(call, rows, version["signature"]["inputs"])
     else:
-        # Every chunk goes to the same version, even if an alias moves meanwhile.
-        call.version = version["id"].rpartition("@")[2]
-        scored = _score_frame(call, rows, CHUNK_ROWS)
+        scored = _score_data_frame(call, rows, version, kept)
 
     # The version that serves the call is known only after the first response.
     scored = chain(list(islice(scored, 1)), scored)
@@ -129,51 +129,92 @@ def has_traffic_policy(transport: Transport, name: str, reference: str | None) -
     return traffic is not None and (reference is None or reference in traffic["aliases"])
 
 
-def _score_frame_as_traffic(call: _Call, frame: pd.DataFrame, inputs: list[Json]) -> Iterator[Json]:
-    """Sends the first rows as JSON, because the route for tables neither counts nor shadows its predictions."""
-    try:
-        arrays = _plain_arrays(frame[:CHUNK_ROWS], inputs)
-        count = _instances.rows_per_request(arrays)
-        first = list(_score_arrays(call, {name: values[:count] for name, values in arrays.items()}))
-    except InvalidInputError as error:
-        # The route for tables converts more values, and can skip rows. The policy still chooses the version.
+def _score_data_frame(call: _Call, frame: pd.DataFrame, version: Json, kept: set[str]) -> Iterator[Json]:
+    """Sends the first rows as JSON if a table would cost more, or if a traffic policy must count and shadow them."""
+
+    @functools.cache
+    def is_traffic() -> bool:
+        return not call.wants_ids and has_traffic_policy(call.transport, call.name, call.reference)
+
+    # Only a table is divided into its queries or series.
+    is_few = len(frame) <= _FEW_ROWS and not is_task(version["signature"])
+    first: list[Json] = []
+    uncounted = None
+    if len(frame) and (is_few or is_traffic()):
+        try:
+            arrays = _plain_arrays(frame[:CHUNK_ROWS], version, kept)
+            count = _instances.rows_per_request(arrays)
+            first = list(_score_arrays(call, {name: values[:count] for name, values in arrays.items()}))
+        except InvalidInputError as error:
+            # The route for tables converts more values, and can skip rows.
+            uncounted = error if is_traffic() else None
+
+    # Every chunk goes to the same version, even if an alias moves meanwhile. A traffic policy still chooses it.
+    if uncounted:
         path = _description_path(call.name, call.reference)
         call.version = call.transport.call("GET", path, read_json, headers=call.headers)["versions"][0]
+    elif not first and not call.wants_ids:
+        call.version = version["id"].rpartition("@")[2]
 
-        yield from _score_frame(call, frame, CHUNK_ROWS)
-        warn(f"The traffic policy did not count or shadow this call. {error}", DataWarning)
-    else:
-        yield from first
-        yield from _score_frame(call, frame[len(first) :], CHUNK_ROWS)
+    yield from first
+    yield from _score_frame(call, frame[len(first) :], len(frame) if call.wants_ids else CHUNK_ROWS)
+    if uncounted:
+        warn(f"The traffic policy did not count or shadow this call. {uncounted}", DataWarning)
 
 
-def _plain_arrays(frame: pd.DataFrame, inputs: list[Json]) -> _instances.Arrays:
-    """Returns the model's columns, which must need no conversion."""
+def _plain_arrays(frame: pd.DataFrame, version: Json, kept: set[str]) -> _instances.Arrays:
+    """Returns the columns that the version reads, which must need no conversion."""
     columns = _frames.columns_of(frame)
     arrays = {}
-    for tensor in (tensor for tensor in inputs if not tensor.get("optional")):
+    for tensor in version["signature"]["inputs"]:
         for name in tensor.get("columns") or [tensor.get("column") or tensor["name"]]:
-            if name not in columns:
+            if name in columns:
+                arrays[name] = _plain_array(name, columns[name], tensor)
+            elif not (tensor.get("optional") or tensor.get("feature")):
                 raise InvalidInputError(f"The DataFrame has no column {name!r}.")
-            values = columns[name].to_numpy(object)
-            kind = pd.api.types.infer_dtype(values[~pd.isna(values)])
-            is_date = kind == "datetime" and tensor.get("kind") == "date"
-            if not is_date and kind != "empty" and kind not in _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS):
-                raise InvalidInputError(f"Column {name!r} has {kind} values, but its input is {tensor['datatype']}.")
-            if kind in _NUMBER_KINDS and np.isinf(values[~pd.isna(values)].astype(float)).any():
-                raise InvalidInputError(f"Column {name!r} has infinite values.")
-            if kind == "string" and any(isinstance(value, str) and not value.strip() for value in values):
-                raise InvalidInputError(f"Column {name!r} has blank strings.")
-            arrays[name] = values
+
+    # What remains are the keys and the time of feature views, and the kept columns.
+    time = (version["lineage"].get("data") or {}).get("time")
+    for name in (columns_read_by(version) | kept) & columns.keys() - arrays.keys():
+        arrays[name] = _plain_array(name, columns[name], _TIME if name == time and name not in kept else _KEY)
+    if not arrays:
+        raise InvalidInputError("The DataFrame has none of the model's columns.")
     return arrays
+
+
+def _plain_array(name: str, column: "pd.Series[Any]", tensor: Json) -> npt.NDArray[Any]:
+    values = column.to_numpy(object)
+    present = values[~pd.isna(values)]
+    kind = pd.api.types.infer_dtype(present)
+    expected = {"datetime"} if tensor.get("kind") == "date" else _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS)
+    if kind != "empty" and kind not in expected and not (tensor is _KEY and kind == "integer"):
+        raise InvalidInputError(f"Column {name!r} has {kind} values, but its input is {tensor['datatype']}.")
+    if len(present) < len(values) and not (tensor.get("allowsMissing") or tensor.get("feature")):
+        raise InvalidInputError(f"Column {name!r} has missing values.")
+    if kind in _NUMBER_KINDS and np.isinf(present.astype(float)).any():
+        raise InvalidInputError(f"Column {name!r} has infinite values.")
+    if kind == "string" and not all(value.strip() for value in present):
+        raise InvalidInputError(f"Column {name!r} has blank strings.")
+    return values
 
 
 def _find_version(transport: Transport, name: str, reference: str | None) -> Json | None:
     try:
-        return _references.find_version(transport, name, reference)
+        model = transport.get(api("models", name))
+        number = model["aliases"].get(reference or "champion", reference or model["latestVersion"])
+        if not str(number).isdecimal():
+            return _references.find_version(transport, name, reference)
+        return _read_fixed(transport, api("models", name, "versions", number), model["createdAt"])
     except PermissionDeniedError:
         # The role 'predictor' may call a model, but not read its description.
         return None
+
+
+@functools.lru_cache(maxsize=_MAX_DESCRIPTIONS)
+def _read_fixed(transport: Transport, path: str, created_at: str) -> Json:
+    """Reads a version, whose columns never change. `created_at` distinguishes it from a deleted one with the same name."""
+    found: Json = transport.get(path)
+    return found
 
 
 def _may_have_kept_columns(frame: pd.DataFrame, reference: str | None, version: Json | None) -> bool:
@@ -203,7 +244,8 @@ def _training_data(transport: Transport, version: Json | None) -> Json | None:
     if version is None or not version["lineage"].get("run") or not version["lineage"].get("dataset"):
         return None
     try:
-        return _references.find_dataset(transport, version["lineage"]["dataset"])
+        name, number = _references.split(version["lineage"]["dataset"])
+        return _read_fixed(transport, api("datasets", name, "versions", number or "latest"), version["createdAt"])
     except (PermissionDeniedError, NotFoundError):
         return None
 
@@ -219,15 +261,17 @@ def columns_read_by(version: Json) -> set[str]:
 
 def _arrays_with_vectors(frame: pd.DataFrame, wanted: set[str]) -> _instances.Arrays | None:
     """Returns the model's columns if one of them holds vectors or tensors, which are sent as JSON."""
-    columns = {
-        name: values.to_numpy(object) for name, values in _frames.columns_of(frame[:1]).items() if name in wanted
-    }
-    vectors = [name for name, first in columns.items() if len(first) and np.ndim(first[0]) > 0]
+    columns = {name: values for name, values in _frames.columns_of(frame).items() if name in wanted}
+    vectors = [name for name, values in columns.items() if len(values) and _holds_vectors(values)]
     if not vectors:
         return None
 
-    arrays = {name: values.to_numpy(object) for name, values in _frames.columns_of(frame).items() if name in wanted}
+    arrays = {name: values.to_numpy(object) for name, values in columns.items()}
     return arrays | {name: _instances.to_numpy([_to_array(cell) for cell in arrays[name]]) for name in vectors}
+
+
+def _holds_vectors(values: "pd.Series[Any]") -> bool:
+    return values.dtype.kind == "O" and np.ndim(values.array[0]) > 0
 
 
 def _to_array(cell: Any) -> npt.NDArray[Any]:
@@ -258,8 +302,12 @@ def _score_frame(call: _Call, frame: pd.DataFrame, chunk_rows: int) -> Iterator[
         missing_features += features.get("missingRows", 0)
         yield from lines
 
-    if missing_features:
-        warn(f"{missing_features:,} of {len(frame):,} row(s) have missing features.", DataWarning)
+    _warn_of_missing_features(missing_features, len(frame))
+
+
+def _warn_of_missing_features(missing: int, rows: int) -> None:
+    if missing:
+        warn(f"{missing:,} of {rows:,} row(s) have missing features.", DataWarning)
 
 
 def _score_table(call: _Call, table: Any) -> tuple[list[Json], Json, str]:
@@ -325,6 +373,7 @@ def _score_instances(call: _Call, instances: list[Any]) -> list[Json]:
         "POST", f"{call.path}/predict", read, body=body, timeout=TRANSFER_TIMEOUT, headers=call.headers
     )
     call.version = str(response["version"])
+    _warn_of_missing_features((response.get("features") or {}).get("missingRows", 0), len(instances))
     return [
         prediction | ({"id": (response["predictionId"], row)} if response.get("predictionId") else {})
         for row, prediction in enumerate(response["predictions"])

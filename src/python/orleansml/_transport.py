@@ -16,9 +16,8 @@ from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode, urlsplit
 
-from . import errors
+from . import _sockets, errors
 from ._bodies import Body
-from ._sockets import HANDLERS
 from ._version import VERSION
 
 T = TypeVar("T")
@@ -67,13 +66,6 @@ def read_json(response: http.client.HTTPResponse) -> Any:
         return json.loads(content) if content else None
     except ValueError:
         raise errors.OrleansMlError(f"{response.url} did not return JSON. Is it an OrleansMl gateway?") from None
-
-
-class _NoRedirects(urllib.request.HTTPRedirectHandler):
-    """A redirect would send the API key to another address, and turn a POST into a GET."""
-
-    def redirect_request(self, *_: Any) -> None:
-        return None
 
 
 class Transport:
@@ -135,7 +127,6 @@ class Transport:
     ) -> T:
         """Sends a request and reads its response. `read` starts over if the connection breaks."""
         urls = self._urls()
-        opener = urllib.request.build_opener(_NoRedirects, *HANDLERS)
         responder = self._last_responder
         first = urls.index(responder) if responder in urls else 0
 
@@ -147,9 +138,11 @@ class Transport:
             request = self._request(method, url + path + _query_text(query or {}), body, accept)
             request.headers.update(headers or {})
             try:
-                with opener.open(request, timeout=timeout or self._timeout) as response:
+                with _sockets.open_url(request, timeout or self._timeout) as response:
                     self._last_responder = url
-                    return read(response)
+                    result = read(response)
+                    _sockets.keep_connection(response)
+                    return result
             except urllib.error.HTTPError as rejected:
                 self._last_responder = url
                 with rejected:

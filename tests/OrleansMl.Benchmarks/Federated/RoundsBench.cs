@@ -212,6 +212,7 @@ internal static class RoundsBench
                 name: {{job}}
                 model: { start: {{Start}}, register_as: {{job}} }
                 cohort: { size: {{size}}, overprovision: 1, quorum: {{size}}, deadline_seconds: 300 }
+                strategy: { type: fedavg }
                 secure: { enabled: false }
                 stop: { rounds: {{rounds}} }
                 """

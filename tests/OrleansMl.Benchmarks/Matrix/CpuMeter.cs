@@ -7,46 +7,50 @@ namespace OrleansMl.Benchmarks.Matrix;
 /// <summary>Measures the CPU time of this process, its children and a database server, without the JIT's background thread.</summary>
 internal static class CpuMeter
 {
+    // The last reading of each compiler thread, which still holds after it has ended.
+    private static readonly Dictionary<int, TimeSpan> Compilers = [];
+
     public static async Task<TimeSpan> MeasureAsync(BenchDatabase database, Func<Task> work)
     {
-        // Reading the other processes takes a millisecond of this one's time.
+        // Searching for processes and threads takes a millisecond of this one's time.
         var others = ReadOthers(database);
-        var compiled = ReadCompiler();
-        var own = Environment.CpuUsage.TotalTime;
+        var compiler = FindCompiler();
+        var own = ReadOwn(compiler);
 
         await work();
 
-        own = Environment.CpuUsage.TotalTime - own;
-        var compiling = ReadCompiler()
-            .Sum(thread => thread.Value - compiled.GetValueOrDefault(thread.Key));
-        return own
-            - TimeSpan.FromTicks(compiling / TimeSpan.NanosecondsPerTick)
-            + (ReadOthers(database) - others);
+        own = ReadOwn(compiler) - own;
+
+        // The thread ends when it has been idle for seconds, and the next one begins at zero.
+        if (FindCompiler() is { } next && next != compiler)
+            own -= ReadThread(next);
+        return own + (ReadOthers(database) - others);
     }
 
     private static TimeSpan ReadOthers(BenchDatabase database) =>
         ProcessTree.ProcessorTimeOfChildren($"{Environment.ProcessId}")
         + database.ServerProcessorTime;
 
-    /// <summary>Returns the nanoseconds of the compiler's thread by its folder. It ends when it is idle, and the next one begins at zero.</summary>
-    private static Dictionary<string, long> ReadCompiler()
+    private static TimeSpan ReadOwn(int? compiler) =>
+        Environment.CpuUsage.TotalTime - (compiler is { } thread ? ReadThread(thread) : TimeSpan.Zero);
+
+    private static TimeSpan ReadThread(int thread) =>
+        ProcessTree.ProcessorTimeOfThread(thread) is { } time ? Compilers[thread] = time : Compilers.GetValueOrDefault(thread);
+
+    private static int? FindCompiler()
     {
-        Dictionary<string, long> threads = [];
         foreach (var thread in Directory.GetDirectories("/proc/self/task"))
         {
             try
             {
                 if (File.ReadAllText($"{thread}/comm").StartsWith(".NET Tiered", StringComparison.Ordinal))
-                    threads[thread] = long.Parse(
-                        File.ReadAllText($"{thread}/schedstat").Split(' ')[0],
-                        CultureInfo.InvariantCulture
-                    );
+                    return int.Parse(Path.GetFileName(thread), CultureInfo.InvariantCulture);
             }
             catch (IOException)
             {
                 // Another thread, which has exited.
             }
         }
-        return threads;
+        return null;
     }
 }

@@ -81,7 +81,7 @@ internal static class MatrixBench
         {
             var operation = small.Operation;
             foreach (var rows in operation.Sizes)
-            foreach (var (index, way) in operation.Ways.Index())
+            foreach (var (index, way) in Select([.. operation.Ways.Index()], way => way.Item.Interface, options))
             {
                 if (way.Interface is not Callers.PythonClient || problem is null)
                 {

@@ -33,6 +33,14 @@ internal static partial class ProcessTree
         return time;
     }
 
+    /// <summary>Returns the CPU time of one of this process's threads; null if it has exited.</summary>
+    public static TimeSpan? ProcessorTimeOfThread(int threadId)
+    {
+        // The clock's ID as pthread_getcpuclockid computes it, which needs a handle that .NET does not offer.
+        const int ThreadSchedulerClock = 6;
+        return ReadClock((~threadId << 3) | ThreadSchedulerClock);
+    }
+
     /// <summary>Returns the resident memory of the running children of some processes.</summary>
     public static long ResidentBytesOfChildren(params string[] parents)
     {
@@ -49,14 +57,17 @@ internal static partial class ProcessTree
     }
 
     /// <summary>Reads a process's CPU clock, which counts nanoseconds, unlike the ticks in <c>/proc</c>. Zero if the process has exited.</summary>
-    private static unsafe TimeSpan ReadClock(string processId)
+    private static TimeSpan ReadClock(string processId) =>
+        GetClockId(int.Parse(processId, CultureInfo.InvariantCulture), out var clock) == 0
+            ? ReadClock(clock) ?? TimeSpan.Zero
+            : TimeSpan.Zero;
+
+    private static unsafe TimeSpan? ReadClock(int clock)
     {
         var time = stackalloc long[2];
-        return
-            GetClockId(int.Parse(processId, CultureInfo.InvariantCulture), out var clock) == 0
-            && GetTime(clock, time) == 0
+        return GetTime(clock, time) == 0
             ? TimeSpan.FromSeconds(time[0]) + TimeSpan.FromTicks(time[1] / TimeSpan.NanosecondsPerTick)
-            : TimeSpan.Zero;
+            : null;
     }
 
     [LibraryImport("libc", EntryPoint = "clock_getcpuclockid")]
