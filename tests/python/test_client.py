@@ -397,3 +397,39 @@ def test_the_history_scores_a_version_on_the_rows_that_were_appended_after_it(cl
     assert history.attrs["metric"] == "rmse"
     assert history.loc[1, "rows"] == 100
     assert history.loc[1, "score"] == pytest.approx(1, abs=0.3)
+
+
+def test_few_rows_get_the_predictions_and_warnings_of_a_table(client, parcels, monkeypatch):
+    model = train(client, parcels, "late", "binary")
+    rows = parcels.dropna()[:20].assign(carrier=lambda frame: ["unheard of", *frame.carrier[1:]])
+    routes, call = [], client._transport.call
+
+    def record(method, path, *rest, **options):
+        routes.append(path.rpartition("/")[2])
+        return call(method, path, *rest, **options)
+
+    def predict():
+        with pytest.warns(orleansml.DataWarning) as warnings:
+            return client.predict(model, rows), [str(each.message) for each in warnings]
+
+    monkeypatch.setattr(client._transport, "call", record)
+    few, few_warnings = predict()
+    assert "file" not in routes
+    monkeypatch.setattr(_predictions, "_FEW_ROWS", 0)
+    table, table_warnings = predict()
+
+    assert "file" in routes
+    pd.testing.assert_frame_equal(few, table)
+    assert (few.attrs, few_warnings) == (table.attrs, table_warnings)
+
+
+def test_a_model_that_replaces_a_deleted_one_is_described_again(silo):
+    client, name = orleansml.Client(silo.url, silo.key), unique("again").removeprefix("py.")
+    sizes = pd.DataFrame({"size": np.arange(60.0)})
+    for labels in ([1, 2], ["1", "2"]):
+        client.import_dataset(name, sizes.assign(kind=np.repeat(labels, 30)))
+        client.train(model=name, dataset=name, input_features="all", output_features=[{"name": "kind", "type": "category"}])
+
+        assert client.predict(name, sizes[:1]).prediction.tolist() == labels[:1]
+        for kind in ("model", "dataset"):
+            client.delete(kind, name, purge=True)

@@ -132,7 +132,7 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
             token
         );
 
-    public Task PublishAsync(string topic, EventMessage[] messages, CancellationToken token) =>
+    public virtual Task<IReadOnlyList<EventReceipt>> PublishAsync(string topic, EventMessage[] messages, CancellationToken token) =>
         CallAsync(() => grains.GetGrain<ITopicGrain>(topic).PublishAsync(messages, token), token);
 
     public Task<SeriesForecast> ForecastAsync(

@@ -3,6 +3,7 @@ using Orleans.Runtime.MembershipService.SiloMetadata;
 using Orleans.Serialization;
 using OrleansMl.Client.Typed;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
 using OrleansMl.Grains;
@@ -58,6 +59,7 @@ internal static class AppServices
                 provider.GetRequiredService<IGrainFactory>(),
                 new(provider.GetRequiredService<InClusterPredictions>),
                 new(provider.GetRequiredService<RecommendationService>),
+                new(provider.GetRequiredService<IEventPublisher>),
                 new(provider.GetRequiredService<ISiloStatusOracle>)
             ),
             provider.GetRequiredService<ILoggerFactory>()

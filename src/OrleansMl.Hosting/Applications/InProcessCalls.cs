@@ -1,20 +1,24 @@
+using System.Data.Common;
 using OrleansMl.Client;
 using OrleansMl.Client.Serving;
 using OrleansMl.Client.Typed;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Recommendations;
+using OrleansMl.Core.Events;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Recommendations;
 
 namespace OrleansMl.Hosting.Applications;
 
-/// <summary>Predicts without a grain call, which would cost more than a small model does. Only a retry goes through grains.</summary>
+/// <summary>Predicts and publishes without a grain call, which would cost more than a small model or an event does. Only a retry goes through grains.</summary>
 internal sealed class InProcessCalls(
     IGrainFactory grains,
     Lazy<InClusterPredictions> predictions,
     Lazy<RecommendationService> recommender,
+    Lazy<IEventPublisher> publisher,
     Lazy<ISiloStatusOracle> silo
 ) : GrainCalls(grains)
 {
@@ -61,27 +65,42 @@ internal sealed class InProcessCalls(
         }
     }
 
-    public override async Task<RecommendationResponse> RecommendAsync(
+    public override Task<RecommendationResponse> RecommendAsync(
         string model,
         string? reference,
         RecommendationRequest request,
         CancellationToken token
-    )
+    ) =>
+        RunAsync(
+            () => recommender.Value.RecommendAsync(new(model, reference ?? ""), request, token),
+            () => base.RecommendAsync(model, reference, request, token),
+            token
+        );
+
+    public override Task<IReadOnlyList<EventReceipt>> PublishAsync(
+        string topic,
+        EventMessage[] messages,
+        CancellationToken token
+    ) =>
+        RunAsync(
+            () => publisher.Value.PublishAsync(topic, messages, token),
+            () => base.PublishAsync(topic, messages, token),
+            token
+        );
+
+    private static async Task<T> RunAsync<T>(Func<Task<T>> here, Func<Task<T>> throughGrain, CancellationToken token)
     {
         try
         {
-            Task<RecommendationResponse> running;
+            Task<T> running;
             using (InvariantCultureScope.Enter())
-                running = recommender.Value.RecommendAsync(
-                    new(model, reference ?? ""),
-                    request,
-                    token
-                );
+                running = here();
+
             return await running.WaitAsync(DefaultTimeout, TimeProvider.System, token);
         }
         catch (Exception error) when (IsTransient(error))
         {
-            return await base.RecommendAsync(model, reference, request, token);
+            return await throughGrain();
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
@@ -90,5 +109,5 @@ internal sealed class InProcessCalls(
     }
 
     private static bool IsTransient(Exception error) =>
-        error is UnavailableException or OverloadedException or OrleansException;
+        error is UnavailableException or OverloadedException or OrleansException or DbException;
 }

@@ -5,6 +5,7 @@ using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Times;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Tests.Export;
@@ -88,7 +89,10 @@ internal sealed class RandomModel
                 1e16,
                 HasTimes: Pick(true, false),
                 AllowsMissing: true
-            ),
+            )
+            {
+                Cycles = Pick<DateCycle[]?>(null, [DateCycle.Weekday, DateCycle.Hour]),
+            },
             4 => new VectorTransform(
                 5,
                 Many(5, _ => _random.NextSingle()),

@@ -55,6 +55,42 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
     }
 
     [Fact]
+    public async Task A_follower_gets_its_silos_events_as_a_read_would_and_is_woken_for_any_others()
+    {
+        await using var silo = await StartAsync(_time);
+        List<LoggedEvent> taken = [];
+        var follower = new TopicFollower("in", events =>
+        {
+            taken.AddRange(events);
+            return events[0].Message.Id != "declined";
+        });
+        silo.GetRequiredService<EventSignals>().Add(follower);
+        var log = silo.GetRequiredService<IEventLog>();
+        var start = await log.ResolveAsync("in", "latest", Token);
+
+        var woken = follower.NextAsync();
+        await PublishAsync(silo, Message("a"), Message("b", "2"));
+        Assert.False(woken.IsCompleted);
+        await PublishAsync(silo, Message("declined"));
+        Assert.True(woken.IsCompleted);
+        Assert.Equal(
+            (await log.ReadAsync("in", start, 10, Token)).Events.Select(Describe),
+            taken.Select(Describe)
+        );
+
+        woken = follower.NextAsync();
+        await PublishAsync(silo, Message("a"), Message("c"));
+        Assert.True(woken.IsCompleted);
+        Assert.Equal(3, taken.Count);
+
+        static object Describe(LoggedEvent each) =>
+            (
+                each with { Message = each.Message with { Data = default } },
+                Encoding.UTF8.GetString(each.Message.Data.Span)
+            );
+    }
+
+    [Fact]
     public async Task A_request_that_the_database_rejects_fails_alone()
     {
         await using var silo = await StartAsync(_time);

@@ -12,6 +12,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Hosting.Applications;
+using OrleansMl.Core.Events;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Recommendations;
 
@@ -77,6 +78,7 @@ internal sealed class EntryPointCalls(EntryPointSilo silo, string model, Cancell
             Grains,
             new(silo.Get<InClusterPredictions>),
             new(silo.Get<RecommendationService>),
+            new(silo.Get<IEventPublisher>),
             new(silo.Get<ISiloStatusOracle>)
         );
         return Of(await calls.InferAsync(model, Request, InferenceCallOptions.Default, token));
