@@ -26,7 +26,7 @@ def text_of(value: Any) -> str | None:
 
 def prepare(frame: pd.DataFrame, signature: Json) -> tuple[pd.DataFrame, set[str]]:
     """Returns the rows to send, and their kept columns. Those that are no input become text."""
-    columns = _frames.columns_of(frame)
+    columns = _frames.columns_of(frame) if signature.get("keptColumns") else {}
     kept = set(signature.get("keptColumns") or []) & set(columns)
     if not kept:
         return frame, kept

@@ -2,6 +2,7 @@
 
 import functools
 import json
+import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -22,6 +23,7 @@ from ._warnings import warn
 from .errors import DataWarning, InvalidInputError, NotFoundError, PermissionDeniedError
 
 Rows: TypeAlias = "pd.DataFrame | pd.Series[Any] | npt.NDArray[Any] | Sequence[Any] | Mapping[str, Any]"
+Columns: TypeAlias = "dict[str, pd.Series[Any]]"
 OnError = Literal["raise", "coerce"]
 
 CHUNK_ROWS = 50_000
@@ -36,6 +38,7 @@ _PRINTABLE = "".join(map(chr, range(32, 127)))
 # The kinds of values, as pandas names them, that JSON requests and tables read alike.
 _NUMBER_KINDS = {"integer", "floating", "mixed-integer-float"}
 _PLAIN_KINDS = {"BYTES": {"string"}, "BOOL": {"boolean"}}
+_ISO_DATE = re.compile(r"\d{4}-\d\d-\d\d([T ]\d\d:\d\d:\d\d)?")
 _KEY = {"datatype": "BYTES", "allowsMissing": True}
 _TIME = {"datatype": "INT64", "kind": "date", "allowsMissing": True}
 
@@ -95,8 +98,6 @@ def predict(
         scored = _score_arrays(call, _instances.arrays_of(rows))
     elif version is None:
         scored = _score_frame(call, rows, len(rows))
-    elif arrays := _arrays_with_vectors(rows, columns_read_by(version) | kept):
-        scored = _score_arrays(call, arrays)
     else:
         scored = _score_data_frame(call, rows, version, kept)
 
@@ -131,6 +132,10 @@ def has_traffic_policy(transport: Transport, name: str, reference: str | None) -
 
 def _score_data_frame(call: _Call, frame: pd.DataFrame, version: Json, kept: set[str]) -> Iterator[Json]:
     """Sends the first rows as JSON if a table would cost more, or if a traffic policy must count and shadow them."""
+    columns = _frames.columns_of(frame)
+    if vectors := _arrays_with_vectors(columns, columns_read_by(version) | kept):
+        yield from _score_arrays(call, vectors)
+        return
 
     @functools.cache
     def is_traffic() -> bool:
@@ -142,7 +147,7 @@ def _score_data_frame(call: _Call, frame: pd.DataFrame, version: Json, kept: set
     uncounted = None
     if len(frame) and (is_few or is_traffic()):
         try:
-            arrays = _plain_arrays(frame[:CHUNK_ROWS], version, kept)
+            arrays = _plain_arrays(columns, version, kept)
             count = _instances.rows_per_request(arrays)
             first = list(_score_arrays(call, {name: values[:count] for name, values in arrays.items()}))
         except InvalidInputError as error:
@@ -157,14 +162,14 @@ def _score_data_frame(call: _Call, frame: pd.DataFrame, version: Json, kept: set
         call.version = version["id"].rpartition("@")[2]
 
     yield from first
-    yield from _score_frame(call, frame[len(first) :], len(frame) if call.wants_ids else CHUNK_ROWS)
+    if len(first) < len(frame):
+        yield from _score_frame(call, frame[len(first) :], len(frame) if call.wants_ids else CHUNK_ROWS)
     if uncounted:
         warn(f"The traffic policy did not count or shadow this call. {uncounted}", DataWarning)
 
 
-def _plain_arrays(frame: pd.DataFrame, version: Json, kept: set[str]) -> _instances.Arrays:
-    """Returns the columns that the version reads, which must need no conversion."""
-    columns = _frames.columns_of(frame)
+def _plain_arrays(columns: Columns, version: Json, kept: set[str]) -> _instances.Arrays:
+    """Returns the first chunk of the columns that the version reads, which must need no conversion."""
     arrays = {}
     for tensor in version["signature"]["inputs"]:
         for name in tensor.get("columns") or [tensor.get("column") or tensor["name"]]:
@@ -183,9 +188,11 @@ def _plain_arrays(frame: pd.DataFrame, version: Json, kept: set[str]) -> _instan
 
 
 def _plain_array(name: str, column: "pd.Series[Any]", tensor: Json) -> npt.NDArray[Any]:
-    values = column.to_numpy(object)
+    values = (column if len(column) <= CHUNK_ROWS else column.iloc[:CHUNK_ROWS]).to_numpy(object)
     present = values[~pd.isna(values)]
     kind = pd.api.types.infer_dtype(present)
+    if kind == "string" and tensor.get("kind") == "date" and all(map(_ISO_DATE.fullmatch, present)):
+        kind = "datetime"
     expected = {"datetime"} if tensor.get("kind") == "date" else _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS)
     if kind != "empty" and kind not in expected and not (tensor is _KEY and kind == "integer"):
         raise InvalidInputError(f"Column {name!r} has {kind} values, but its input is {tensor['datatype']}.")
@@ -259,9 +266,9 @@ def columns_read_by(version: Json) -> set[str]:
     return wanted
 
 
-def _arrays_with_vectors(frame: pd.DataFrame, wanted: set[str]) -> _instances.Arrays | None:
+def _arrays_with_vectors(columns: Columns, wanted: set[str]) -> _instances.Arrays | None:
     """Returns the model's columns if one of them holds vectors or tensors, which are sent as JSON."""
-    columns = {name: values for name, values in _frames.columns_of(frame).items() if name in wanted}
+    columns = {name: values for name, values in columns.items() if name in wanted}
     vectors = [name for name, values in columns.items() if len(values) and _holds_vectors(values)]
     if not vectors:
         return None

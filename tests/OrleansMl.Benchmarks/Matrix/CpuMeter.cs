@@ -7,6 +7,11 @@ namespace OrleansMl.Benchmarks.Matrix;
 /// <summary>Measures the CPU time of this process, its children and a database server, without the JIT's background thread.</summary>
 internal static class CpuMeter
 {
+    private const int MaxProbes = 1_000;
+    private const double QuietLoad = 0.2;
+
+    private static readonly TimeSpan Probe = TimeSpan.FromMilliseconds(10);
+
     // The last reading of each compiler thread, which still holds after it has ended.
     private static readonly Dictionary<int, TimeSpan> Compilers = [];
 
@@ -25,6 +30,19 @@ internal static class CpuMeter
         if (FindCompiler() is { } next && next != compiler)
             own -= ReadThread(next);
         return own + (ReadOthers(database) - others);
+    }
+
+    /// <summary>Waits for background work that belongs to no call, such as the publication of a view after the state was stored.</summary>
+    public static async Task WaitUntilQuietAsync()
+    {
+        var compiler = FindCompiler();
+        for (var i = 0; i < MaxProbes; i++)
+        {
+            var before = ReadOwn(compiler);
+            await Task.Delay(Probe, TimeProvider.System);
+            if (ReadOwn(compiler) - before < Probe * QuietLoad)
+                return;
+        }
     }
 
     private static TimeSpan ReadOthers(BenchDatabase database) =>

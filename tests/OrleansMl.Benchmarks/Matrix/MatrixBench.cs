@@ -110,6 +110,7 @@ internal static class MatrixBench
         // A cell that seems to grow gets more rounds, because one in a hundred does so by chance.
         do
         {
+            await CpuMeter.WaitUntilQuietAsync();
             cell.Small.Add((await small.RunAsync(way, cell.Rows, calls)).TotalMicroseconds);
             cell.Large.Add((await large.RunAsync(way, cell.Rows, calls)).TotalMicroseconds);
         } while (cell.Small.Count < options.Rounds * (cell.Grows && !options.IsSmokeTest ? 3 : 1));

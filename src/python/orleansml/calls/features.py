@@ -77,6 +77,6 @@ class FeatureCalls(DatasetCalls):
             body = json_body(request | {"rows": rows[start : start + _ROWS_PER_READ]})
             values += self._transport.send("POST", api("features", "read"), body)["rows"]
 
-        kinds = definition.features["kind"]
-        frame = pd.DataFrame(values, index=keys.index, dtype=object).reindex(columns=list(kinds.index))
+        kinds = {feature["name"]: feature["kind"] for feature in definition.raw["features"]}
+        frame = pd.DataFrame(values, index=keys.index, columns=list(kinds), dtype=object)
         return frame.astype({name: _DTYPES.get(kind, "object") for name, kind in kinds.items()})
