@@ -399,8 +399,8 @@ def test_the_history_scores_a_version_on_the_rows_that_were_appended_after_it(cl
     assert history.loc[1, "score"] == pytest.approx(1, abs=0.3)
 
 
-def test_few_rows_get_the_predictions_and_warnings_of_a_table(client, parcels, monkeypatch):
-    model = train(client, parcels, "late", "binary")
+def test_few_rows_get_the_predictions_and_warnings_of_a_table(client, parcels, run, monkeypatch):
+    model = run.model
     rows = parcels.dropna()[:20].assign(carrier=lambda frame: ["unheard of", *frame.carrier[1:]])
     routes, call = [], client._transport.call
 
@@ -428,7 +428,9 @@ def test_a_model_that_replaces_a_deleted_one_is_described_again(silo):
     sizes = pd.DataFrame({"size": np.arange(60.0)})
     for labels in ([1, 2], ["1", "2"]):
         client.import_dataset(name, sizes.assign(kind=np.repeat(labels, 30)))
-        client.train(model=name, dataset=name, input_features="all", output_features=[{"name": "kind", "type": "category"}])
+        client.train(
+            model=name, dataset=name, input_features="all", output_features=[{"name": "kind", "type": "category"}]
+        )
 
         assert client.predict(name, sizes[:1]).prediction.tolist() == labels[:1]
         for kind in ("model", "dataset"):

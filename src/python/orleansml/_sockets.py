@@ -107,7 +107,9 @@ def keep_connection(response: http.client.HTTPResponse) -> None:
 
 @functools.lru_cache(maxsize=1)
 def _opener(*proxies: tuple[str, str]) -> urllib.request.OpenerDirector:
-    return urllib.request.build_opener(urllib.request.ProxyHandler(dict(proxies)), _NoRedirects, _Handler, _SecureHandler)
+    return urllib.request.build_opener(
+        urllib.request.ProxyHandler(dict(proxies)), _NoRedirects, _Handler, _SecureHandler
+    )
 
 
 def _send(kind: type[_Connection], request: urllib.request.Request) -> http.client.HTTPResponse:

@@ -5,8 +5,9 @@ import sys
 import warnings
 from collections import deque
 
-import orleansml
 import pandas as pd
+
+import orleansml
 
 warnings.simplefilter("ignore")
 client = orleansml.Client(sys.argv[1])
@@ -21,7 +22,7 @@ for line in sys.stdin:
             names = {"client": client, "rows": rows, "row": rows.iloc[0].to_dict(), "name": name}
             prepared.append((compile(statement, "call", "exec"), names))
         else:
-            exec(*prepared.popleft())
+            exec(*prepared.popleft())  # noqa: S102 - The benchmark sends its own statements.
         print(flush=True)
     except orleansml.OrleansMlError as error:
         print(repr(error), flush=True)
