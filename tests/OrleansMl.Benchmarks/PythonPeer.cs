@@ -53,6 +53,7 @@ internal static class PythonPeer
     {
         var start = new ProcessStartInfo(options.Python, [PathOf(script), .. arguments])
         {
+            UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };

@@ -18,8 +18,6 @@ CALLERS = [1, 16]
 SCANS = 200
 WARM_UP_ROUNDS = 4
 MAX_RATIO = 0.2
-# A lone call pays for a round trip to the database server, which concurrent calls share. It is reported without a goal.
-WITHOUT_GOAL = ("PostgreSql", 1)
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -69,4 +67,4 @@ def measure(options: argparse.Namespace) -> tuple[list[dict], bool]:
                 print(database, f"callers={callers}", *(f"{key}={value:.4g}" for key, value in row.items()), sep="  ")
                 rows.append({"database": database, "callers": callers} | row)
 
-    return rows, all(row["ratio"] <= MAX_RATIO for row in rows if (row["database"], row["callers"]) != WITHOUT_GOAL)
+    return rows, all(row["ratio"] <= MAX_RATIO for row in rows)
