@@ -154,7 +154,7 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
                 .WaitAsync(StallLimit, time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _idleStart = PauseClock.GetTimestamp();
-            await LingerAsync(group, PauseClock.GetElapsedTime(began));
+            await LingerAsync(key, group, PauseClock.GetElapsedTime(began));
         }
     }
 
@@ -173,11 +173,14 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     }
 
     /// <summary>
-    /// Gives the callers of a large group a moment to come back. They would otherwise just miss the next one, and so use only every
-    /// second flush.
+    /// Gives many concurrent callers a moment to come back. They would otherwise just miss the next group, and so use only every
+    /// second flush. Those that wait already count too, or callers that trickle in from another step would keep the groups small.
     /// </summary>
-    private Task LingerAsync(Request[] group, TimeSpan duration)
+    private Task LingerAsync(TKey key, Request[] group, TimeSpan duration)
     {
+        lock (_lock)
+            group = [.. group, .. _queues[key].Take(CallersPerLingerMillisecond * MaxLingerMilliseconds)];
+
         var hasRoom = group.Length < MaxItems && group.Sum(request => request.Size) < maxSize / 4;
         var limit = Math.Min((int)duration.TotalMilliseconds, MaxLingerMilliseconds);
         var milliseconds = Math.Min(group.Length / CallersPerLingerMillisecond, limit);

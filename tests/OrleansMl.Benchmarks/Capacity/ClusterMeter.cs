@@ -11,10 +11,6 @@ internal sealed class ClusterMeter(BenchCluster cluster, CancellationToken cance
     public static void KeepCompilerThreads() =>
         Environment.SetEnvironmentVariable("DOTNET_TC_BackgroundWorkerTimeoutMs", "FFFFFF");
 
-    /// <summary>Returns the CPU seconds of a silo's background compiler. It needs <see cref="KeepCompilerThreads"/>.</summary>
-    public static double ReadCompilerSeconds(BenchSilo silo) =>
-        Directory.GetDirectories($"/proc/{silo.ProcessId}/task").Sum(ReadCompilerCpu);
-
     public async Task<ClusterUsage> MeasureAsync(Func<Task> work)
     {
         var statements = await CountStatementsAsync();
@@ -46,7 +42,10 @@ internal sealed class ClusterMeter(BenchCluster cluster, CancellationToken cance
         (long)(await cluster.Database.QueryAsync(sql, cancellationToken))[0];
 
     private double ReadSiloCpu() =>
-        cluster.Silos.Sum(silo => silo.ProcessorTime.TotalSeconds - ReadCompilerSeconds(silo));
+        cluster.Silos.Sum(silo =>
+            silo.ProcessorTime.TotalSeconds
+            - Directory.GetDirectories($"/proc/{silo.ProcessId}/task").Sum(ReadCompilerCpu)
+        );
 
     /// <summary>Returns a thread's CPU seconds if it is the JIT's background thread, whose work ends once a silo is warm.</summary>
     private static double ReadCompilerCpu(string thread)

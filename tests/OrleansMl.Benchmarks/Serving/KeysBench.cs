@@ -1,5 +1,4 @@
 using System.Text;
-using OrleansMl.Benchmarks.Capacity;
 using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Client;
@@ -25,6 +24,7 @@ internal sealed class KeysBench(
     private const int Callers = 8;
     private const int TrainingRows = 2_000;
     private const int EventsPerKey = 10;
+    private const int WarmUps = 4;
     private const double Goal = 1.2;
 
     private static readonly TimeSpan PauseTimeout = TimeSpan.FromMinutes(5);
@@ -39,7 +39,6 @@ internal sealed class KeysBench(
         CancellationToken cancellationToken
     )
     {
-        ClusterMeter.KeepCompilerThreads();
         await using var database = await BenchDatabase.StartAsync(
             DatabaseProvider.PostgreSql,
             cancellationToken
@@ -101,17 +100,16 @@ internal sealed class KeysBench(
         events.WriteCsv(file);
         var publishing = await MeasureAsync(() => PublishAsync(topic, events));
 
-        // The first round compiles code.
-        await MeasureRoundAsync(topic, model);
+        // The JIT optimizes the code that runs once per batch or checkpoint only after some rounds.
+        for (var round = 0; round < (options.IsSmokeTest ? 1 : WarmUps); round++)
+            await MeasureRoundAsync(topic, model);
+
         List<double> ours = [];
-        List<double> warm = [];
         List<double> peer = [];
         var version = "";
         for (var round = 0; round < options.Rounds; round++)
         {
-            var (seconds, compiling) = await MeasureRoundAsync(topic, model);
-            ours.Add(events.Count / seconds);
-            warm.Add(events.Count / (seconds - compiling));
+            ours.Add(events.Count / await MeasureRoundAsync(topic, model));
 
             var result = await PythonPeer.RunAsync(
                 options,
@@ -129,14 +127,6 @@ internal sealed class KeysBench(
                 $"{name}, beside River {version} in memory",
                 "events/CPU s",
                 ours,
-                peer,
-                largerIsBetter: true,
-                limit: Goal
-            ),
-            BenchRow.Against(
-                $"The same with {inputs}, without the JIT's background compiler",
-                "events/CPU s",
-                warm,
                 peer,
                 largerIsBetter: true,
                 limit: Goal
@@ -253,17 +243,12 @@ internal sealed class KeysBench(
     }
 
     // A learner that stayed would keep its share of the memory, and its dead rows would be vacuumed during the next round.
-    private async Task<(double Seconds, double Compiling)> MeasureRoundAsync(
-        string topic,
-        string model
-    )
+    private async Task<double> MeasureRoundAsync(string topic, string model)
     {
-        var compiled = ClusterMeter.ReadCompilerSeconds(silo);
         var seconds = await MeasureAsync(() => LearnAllAsync(topic, model));
-        var compiling = ClusterMeter.ReadCompilerSeconds(silo) - compiled;
         await client.Topics.Group(topic, "keys").DeleteAsync(cancellationToken);
         await database.QueryAsync("VACUUM oml_learner_key", cancellationToken);
-        return (seconds, compiling);
+        return seconds;
     }
 
     // Pausing a learner stores its keys.

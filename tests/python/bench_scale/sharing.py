@@ -26,6 +26,8 @@ MAX_TOTAL_OF_FOUR = 1.25
 # Repeating all that the killed silo did would add 0.35, and starting again 0.7.
 KILLED_AFTER = 0.7
 MAX_TOTAL_WITH_KILL = 1.2
+# The standalone server's default. A killed silo would take its files with it, so that part stores them in PostgreSQL.
+LOCAL_STORE = {"Storage:Artifacts:Kind": "Local", "Storage:Artifacts:Peers:Secret": "benchmark-peer-secret"}
 
 
 @dataclass(frozen=True)
@@ -75,10 +77,12 @@ def kill_after(cluster: Cluster, limit: float) -> Callable[[float], None]:
     return on_progress
 
 
-def run(options, silos: int, undisturbed: dict[str, Outcome] | None = None) -> dict[str, Outcome]:
+def run(
+    options, silos: int, store: dict[str, str] | None, undisturbed: dict[str, Outcome] | None = None
+) -> dict[str, Outcome]:
     """With `undisturbed`, the last silo is killed during each job, and started again after it."""
     outcomes = {}
-    with start(options, silos) as cluster:
+    with start(options, silos, store) as cluster:
         model = warm_up(options, cluster)
         meter = start_meter(cluster, SAMPLE_SECONDS)
         steps = Steps(cluster, "events")
@@ -99,7 +103,11 @@ def run(options, silos: int, undisturbed: dict[str, Outcome] | None = None) -> d
 def measure(options, results: Results) -> None:
     runs: dict[str, dict[str, Outcome]] = {}
     for name in ["1", *(each for each in ("2", "4", "killed") if each in options.silos)]:
-        runs[name] = run(options, 2, runs.get("2", runs["1"])) if name == "killed" else run(options, int(name))
+        if name == "killed":
+            runs["undisturbed"] = run(options, 2, store=None)
+            runs[name] = run(options, 2, store=None, undisturbed=runs["undisturbed"])
+        else:
+            runs[name] = run(options, int(name), LOCAL_STORE)
         for job, outcome in runs[name].items():
             results.add("silos", job, options.shared_rows, outcome.cost, silos=name)
 
@@ -112,7 +120,7 @@ def measure(options, results: Results) -> None:
         if four := runs.get("4"):
             results.at_most(f"{job}: 4 silos together", four[job].cost.cpu / cpu, MAX_TOTAL_OF_FOUR)
         if killed := runs.get("killed"):
-            ratio = killed[job].cost.cpu / (two or alone)[job].cost.cpu
+            ratio = killed[job].cost.cpu / runs["undisturbed"][job].cost.cpu
             results.at_most(f"{job}: with a killed silo, over without", ratio, MAX_TOTAL_WITH_KILL)
         different = sum(outcomes[job].shards != alone[job].shards for outcomes in runs.values())
         results.at_most(f"{job}: results that differ from one silo's", different, 0)

@@ -35,10 +35,10 @@ class PinnedCluster(Cluster):
 
 
 @contextmanager
-def start(options, silos: int | None = None) -> Iterator[Cluster]:
+def start(options, silos: int | None = None, defaults: dict[str, str] | None = None) -> Iterator[Cluster]:
     """Starts one silo on SQLite, or a number of pinned ones."""
     with ExitStack() as cleanup:
-        settings = dict(setting.split("=", 1) for setting in options.set)
+        settings = (defaults or {}) | dict(setting.split("=", 1) for setting in options.set)
         cluster = (PinnedCluster if silos else Cluster)(options.checkout, options.logs, silos or 1, cleanup, settings)
         print(f"silo processes: {' '.join(map(str, cluster.process_ids))}", flush=True)
         yield cluster
