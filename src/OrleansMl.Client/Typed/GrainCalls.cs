@@ -132,8 +132,11 @@ internal class GrainCalls(IGrainFactory grains) : IClusterCalls
             token
         );
 
-    public virtual Task<IReadOnlyList<EventReceipt>> PublishAsync(string topic, EventMessage[] messages, CancellationToken token) =>
-        CallAsync(() => grains.GetGrain<ITopicGrain>(topic).PublishAsync(messages, token), token);
+    public virtual Task<IReadOnlyList<EventReceipt>> PublishAsync(
+        string topic,
+        EventMessage[] messages,
+        CancellationToken token
+    ) => CallAsync(() => grains.GetGrain<ITopicGrain>(topic).PublishAsync(messages, token), token);
 
     public Task<SeriesForecast> ForecastAsync(
         string model,

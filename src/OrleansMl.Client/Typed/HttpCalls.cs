@@ -101,7 +101,11 @@ internal sealed class HttpCalls(IOrleansMlClient client) : IClusterCalls
     public Task PutTopicAsync(string topic, TopicSpec spec, CancellationToken token) =>
         client.Topics.PutAsync(topic, spec, token);
 
-    public Task<IReadOnlyList<EventReceipt>> PublishAsync(string topic, EventMessage[] messages, CancellationToken token) =>
+    public Task<IReadOnlyList<EventReceipt>> PublishAsync(
+        string topic,
+        EventMessage[] messages,
+        CancellationToken token
+    ) =>
         client.Topics.PublishAsync(
             topic,
             [

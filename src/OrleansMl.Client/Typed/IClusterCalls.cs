@@ -66,7 +66,11 @@ internal interface IClusterCalls
 
     Task PutTopicAsync(string topic, TopicSpec spec, CancellationToken token);
 
-    Task<IReadOnlyList<EventReceipt>> PublishAsync(string topic, EventMessage[] messages, CancellationToken token);
+    Task<IReadOnlyList<EventReceipt>> PublishAsync(
+        string topic,
+        EventMessage[] messages,
+        CancellationToken token
+    );
 
     Task<SeriesForecast> ForecastAsync(
         string model,

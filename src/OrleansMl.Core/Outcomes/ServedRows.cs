@@ -55,7 +55,8 @@ public static class ServedRows
         }
 
         var keys = FindKept(kept, key);
-        var isKeyInput = keys is null && key is not null && Array.Exists(columns, column => column.Name == key);
+        var isKeyInput =
+            keys is null && key is not null && Array.Exists(columns, column => column.Name == key);
         var written = new (string, string?)[rows];
         var (writer, buffer) = _output ??= CreateOutput();
         for (var row = 0; row < rows; row++)
@@ -65,7 +66,10 @@ public static class ServedRows
             writer.WriteStartObject();
             for (var i = 0; i < kept.Count; i++)
             {
-                if (kept[i].Values[row] is { } cell && imputed?.Contains((row, kept[i].Column)) != true)
+                if (
+                    kept[i].Values[row] is { } cell
+                    && imputed?.Contains((row, kept[i].Column)) != true
+                )
                     writer.WriteString(kept[i].Column, cell);
             }
 
@@ -75,7 +79,10 @@ public static class ServedRows
                     continue;
 
                 // Strings have different lengths, so even a skipped one must be passed.
-                var text = tensor.Datatype is TensorDatatypes.Bytes ? NextText(tensor, ref tensors[i].Offset) : [];
+                var text =
+                    tensor.Datatype is TensorDatatypes.Bytes
+                        ? NextText(tensor, ref tensors[i].Offset)
+                        : [];
                 if (imputed?.Contains((row, columns[i].Name)) != true)
                     WriteCell(writer, columns[i], tensor, text, (row, rows));
             }
@@ -127,7 +134,11 @@ public static class ServedRows
     }
 
     // These two run for every input of every request, so they create no closure. Tensors mostly come in the signature's order.
-    private static InferenceTensor? Find(IReadOnlyList<InferenceTensor> tensors, string name, int expected)
+    private static InferenceTensor? Find(
+        IReadOnlyList<InferenceTensor> tensors,
+        string name,
+        int expected
+    )
     {
         for (var i = 0; i < tensors.Count; i++)
         {
@@ -190,7 +201,10 @@ public static class ServedRows
                 WriteNumber(writer, tensor, i, TensorElement.Number(tensor.Datatype, data, i));
             writer.WriteEndArray();
         }
-        else if (TensorElement.Number(tensor.Datatype, data, row) is var number && double.IsFinite(number))
+        else if (
+            TensorElement.Number(tensor.Datatype, data, row) is var number
+            && double.IsFinite(number)
+        )
         {
             writer.WritePropertyName(column.Json);
             WriteNumber(writer, tensor, row, number);
@@ -198,7 +212,12 @@ public static class ServedRows
     }
 
     // The shortest form of a 32-bit number is the one that the caller sent: 0.1, and not 0.10000000149.
-    private static void WriteNumber(Utf8JsonWriter writer, InferenceTensor tensor, int index, double number)
+    private static void WriteNumber(
+        Utf8JsonWriter writer,
+        InferenceTensor tensor,
+        int index,
+        double number
+    )
     {
         if (!double.IsFinite(number))
             writer.WriteNullValue();

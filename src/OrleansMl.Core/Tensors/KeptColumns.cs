@@ -111,10 +111,7 @@ public static class KeptColumns
             var isKept = accepted is null && named.Contains(column);
             if (isLookup || !isKept)
                 rest.Add(tensor);
-            if (
-                (isKept || (isLookup && ElementTexts.CanRead(tensor)))
-                && !Contains(kept, column)
-            )
+            if ((isKept || (isLookup && ElementTexts.CanRead(tensor))) && !Contains(kept, column))
                 kept.Add(
                     new(
                         column,
@@ -182,7 +179,8 @@ public static class KeptColumns
                     .Inputs.DistinctBy(input => input.Name)
                     .ToDictionary(
                         input => input.Name,
-                        (TensorSignature?, bool) (input) => (input, model.Inputs.Any(own => own.Name == input.Name))
+                        (TensorSignature?, bool) (input) =>
+                            (input, model.Inputs.Any(own => own.Name == input.Name))
                     ),
                 model.Inputs.Any(input => input.Feature is not null)
             );

@@ -21,7 +21,11 @@ internal sealed partial class GraphCompiler
                 Type = type,
             },
             (DataType.Double, DataType.Float) => Map(Operation.ToSingle, type, x),
-            (DataType.Int64, DataType.Float or DataType.Double) => Map(Operation.IntegerToDouble, type, x),
+            (DataType.Int64, DataType.Float or DataType.Double) => Map(
+                Operation.IntegerToDouble,
+                type,
+                x
+            ),
             (DataType.Bool, DataType.Int64) => Map(
                 Operation.Select,
                 type,

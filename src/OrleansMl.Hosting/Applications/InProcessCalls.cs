@@ -88,7 +88,11 @@ internal sealed class InProcessCalls(
             token
         );
 
-    private static async Task<T> RunAsync<T>(Func<Task<T>> here, Func<Task<T>> throughGrain, CancellationToken token)
+    private static async Task<T> RunAsync<T>(
+        Func<Task<T>> here,
+        Func<Task<T>> throughGrain,
+        CancellationToken token
+    )
     {
         try
         {

@@ -35,7 +35,13 @@ internal sealed class ServedInputs(
             key = null;
         }
 
-        (string? Json, string? Key)[] written = ServedRows.Write(signature, request.Inputs.Read(), call, key, rows)!;
+        (string? Json, string? Key)[] written = ServedRows.Write(
+            signature,
+            request.Inputs.Read(),
+            call,
+            key,
+            rows
+        )!;
         for (var row = 0; erased is not null && row < rows; row++)
         {
             if (JsonEraser.Concerns(erased, JsonElement.Parse(written[row].Json!)))

@@ -65,14 +65,22 @@ internal readonly struct TensorCopy(TensorCopy.Header[] headers, byte[] data)
 
     private static Header[] FindHeaders(IReadOnlyList<InferenceTensor> tensors)
     {
-        var slot = (uint)HashCode.Combine(tensors.Count, tensors[0].Name, tensors[^1].Name) % Recent.Length;
+        var slot =
+            (uint)HashCode.Combine(tensors.Count, tensors[0].Name, tensors[^1].Name)
+            % Recent.Length;
         var recent = Recent[slot];
         var isSame = recent?.Length == tensors.Count;
         for (var i = 0; isSame && i < tensors.Count; i++)
             isSame = recent![i].Describes(tensors[i]);
         return isSame
             ? recent!
-            : Recent[slot] = [.. tensors.Select(tensor => new Header(tensor.Name, tensor.Datatype, [.. tensor.Shape]))];
+            : Recent[slot] = [
+                .. tensors.Select(tensor => new Header(
+                    tensor.Name,
+                    tensor.Datatype,
+                    [.. tensor.Shape]
+                )),
+            ];
     }
 
     internal readonly record struct Header(string Name, string Datatype, long[] Shape)

@@ -93,7 +93,8 @@ internal sealed partial class SqlConsumerGroups(
                     throw new OverloadedException(
                         $"Topic '{group.Topic}' has reached the limit of {MaxGroups} consumer groups. Delete one first."
                     );
-                var start = await SqlEventLog.ResolveAsync(database, 
+                var start = await SqlEventLog.ResolveAsync(
+                    database,
                     connection,
                     group.Topic,
                     definition.Spec.Start,
@@ -214,7 +215,13 @@ internal sealed partial class SqlConsumerGroups(
                     throw NotFound(group);
                 // Lock the partitions, so that retention cannot trim the target position meanwhile.
                 await rows.LockAllAsync(connection, group.Topic, token);
-                var next = await SqlEventLog.ResolveAsync(database, connection, group.Topic, position, token);
+                var next = await SqlEventLog.ResolveAsync(
+                    database,
+                    connection,
+                    group.Topic,
+                    position,
+                    token
+                );
                 (string, object?)[][] positions =
                 [
                     .. next.Next.Select(

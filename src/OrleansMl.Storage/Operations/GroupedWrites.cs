@@ -179,7 +179,11 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
     private Task LingerAsync(TKey key, Request[] group, TimeSpan duration)
     {
         lock (_lock)
-            group = [.. group, .. _queues[key].Take(CallersPerLingerMillisecond * MaxLingerMilliseconds)];
+            group =
+            [
+                .. group,
+                .. _queues[key].Take(CallersPerLingerMillisecond * MaxLingerMilliseconds),
+            ];
 
         var hasRoom = group.Length < MaxItems && group.Sum(request => request.Size) < maxSize / 4;
         var limit = Math.Min((int)duration.TotalMilliseconds, MaxLingerMilliseconds);

@@ -26,7 +26,8 @@ internal sealed record Booking(
         var hotel = random.Next(12);
         var lead = (int)(-60 * Math.Log(1 - random.NextDouble()));
         var rate = Math.Round(60 + (8 * hotel) + (90 * random.NextDouble()), 2);
-        var deposit = random.Next(3) == 0 ? Math.Round(rate * random.NextDouble(), 2) : (double?)null;
+        var deposit =
+            random.Next(3) == 0 ? Math.Round(rate * random.NextDouble(), 2) : (double?)null;
         var isRepeat = random.Next(4) == 0;
         var odds = (lead / 70d) + (hotel % 3 * 0.5) - (deposit ?? 0) / 40 - (isRepeat ? 2 : 1);
         return new(

@@ -44,48 +44,42 @@ internal sealed class Callers(MatrixSilo silo, BenchOptions options) : IDisposab
     ) => Contexts(withGrpc).Select(context => Way.Of(context.Name, bind(context.Ml)));
 
     /// <summary>A request as any language sends it, whose body is already JSON.</summary>
-    public Way Send(HttpMethod method, string path, Func<Booking[], object?> body, string? token = null) =>
-        new(
-            Json,
-            rows =>
-            {
-                var request = new HttpRequestMessage(method, path);
-                if (token is not null)
-                    request.Headers.Authorization = new("Bearer", token);
-                if (body(rows) is { } value)
-                    request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(value))
-                    {
-                        Headers = { ContentType = new MediaTypeHeaderValue("application/json") },
-                    };
-                return Task.FromResult<Func<Task>>(() => SendAsync(request));
-            }
-        );
+    public Way Send(
+        HttpMethod method,
+        string path,
+        Func<Booking[], object?> body,
+        string? token = null
+    ) => new(Json, rows =>
+        {
+            var request = new HttpRequestMessage(method, path);
+            if (token is not null)
+                request.Headers.Authorization = new("Bearer", token);
+            if (body(rows) is { } value)
+                request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(value))
+                {
+                    Headers = { ContentType = new MediaTypeHeaderValue("application/json") },
+                };
+            return Task.FromResult<Func<Task>>(() => SendAsync(request));
+        });
 
     /// <param name="statement">Python code, which has the <c>client</c>, the data frame <c>rows</c>, its first <c>row</c> and a new <c>name</c>.</param>
     public Way Python(string statement, Func<Booking[], IEnumerable<string>>? toCsv = null) =>
-        new(
-            PythonClient,
-            async rows =>
-            {
-                var file = silo.Write((toCsv ?? Booking.ToCsv)(rows));
-                await TellPythonAsync(
-                    JsonSerializer.Serialize(new[] { statement, file, silo.NewName("python") })
-                );
-                return () => TellPythonAsync("");
-            }
-        );
+        new(PythonClient, async rows =>
+        {
+            var file = silo.Write((toCsv ?? Booking.ToCsv)(rows));
+            await TellPythonAsync(
+                JsonSerializer.Serialize(new[] { statement, file, silo.NewName("python") })
+            );
+            return () => TellPythonAsync("");
+        });
 
-    public Way Oml(Func<Booking[], string[]> getArguments) =>
-        new(
-            "oml",
-            rows =>
-            {
-                var arguments = getArguments(rows);
-                return Task.FromResult<Func<Task>>(() =>
-                    BenchSilo.OmlAsync(silo.Url, apiKey: null, arguments, CancellationToken.None)
-                );
-            }
-        );
+    public Way Oml(Func<Booking[], string[]> getArguments) => new("oml", rows =>
+        {
+            var arguments = getArguments(rows);
+            return Task.FromResult<Func<Task>>(() =>
+                BenchSilo.OmlAsync(silo.Url, apiKey: null, arguments, CancellationToken.None)
+            );
+        });
 
     public void Dispose()
     {

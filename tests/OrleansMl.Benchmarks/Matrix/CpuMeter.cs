@@ -50,10 +50,13 @@ internal static class CpuMeter
         + database.ServerProcessorTime;
 
     private static TimeSpan ReadOwn(int? compiler) =>
-        Environment.CpuUsage.TotalTime - (compiler is { } thread ? ReadThread(thread) : TimeSpan.Zero);
+        Environment.CpuUsage.TotalTime
+        - (compiler is { } thread ? ReadThread(thread) : TimeSpan.Zero);
 
     private static TimeSpan ReadThread(int thread) =>
-        ProcessTree.ProcessorTimeOfThread(thread) is { } time ? Compilers[thread] = time : Compilers.GetValueOrDefault(thread);
+        ProcessTree.ProcessorTimeOfThread(thread) is { } time
+            ? Compilers[thread] = time
+            : Compilers.GetValueOrDefault(thread);
 
     private static int? FindCompiler()
     {
@@ -61,7 +64,10 @@ internal static class CpuMeter
         {
             try
             {
-                if (File.ReadAllText($"{thread}/comm").StartsWith(".NET Tiered", StringComparison.Ordinal))
+                if (
+                    File.ReadAllText($"{thread}/comm")
+                        .StartsWith(".NET Tiered", StringComparison.Ordinal)
+                )
                     return int.Parse(Path.GetFileName(thread), CultureInfo.InvariantCulture);
             }
             catch (IOException)

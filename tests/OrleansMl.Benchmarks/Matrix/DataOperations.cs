@@ -37,7 +37,10 @@ internal static class DataOperations
     {
         var callers = silo.Callers;
         var datasets = silo.Client.Datasets;
-        await datasets.ImportAsync(Dataset, [Write([.. silo.DrawState().SelectMany(rows => rows)])]);
+        await datasets.ImportAsync(
+            Dataset,
+            [Write([.. silo.DrawState().SelectMany(rows => rows)])]
+        );
         for (var i = 0; i < Math.Max(Listed, silo.State / RowsPerDataset); i++)
             await datasets.ImportAsync(silo.NewName("small"), [Write(silo.Draw(20))]);
 
@@ -48,12 +51,17 @@ internal static class DataOperations
                 "list",
                 Operation.One,
                 [
-                    Way.Of(
-                        Callers.Grains,
-                        _ => catalog.ListAsync(new() { Kind = CatalogKind.Datasets, Limit = Listed }, CancellationToken.None)
+                    Way.Of(Callers.Grains, _ =>
+                        catalog.ListAsync(
+                            new() { Kind = CatalogKind.Datasets, Limit = Listed },
+                            CancellationToken.None
+                        )
                     ),
                     Way.Of(Callers.Http, _ => datasets.ListAsync(Listed).ToListAsync().AsTask()),
-                    callers.Python("client.list_datasets()") with { ReadsState = true },
+                    callers.Python("client.list_datasets()") with
+                    {
+                        ReadsState = true,
+                    },
                     callers.Oml(_ => ["dataset", "list", "--limit", $"{Listed}"]),
                 ]
             ),
@@ -61,7 +69,9 @@ internal static class DataOperations
                 "export",
                 Operation.One,
                 [
-                    Way.Of(Callers.Http, _ => datasets.ExportAsync(Dataset, null, silo.NewPath("parquet"))),
+                    Way.Of(Callers.Http, _ =>
+                        datasets.ExportAsync(Dataset, null, silo.NewPath("parquet"))
+                    ),
                     callers.Python($"client.export_dataset('{Dataset}')"),
                     callers.Oml(_ => ["dataset", "export", Dataset, silo.NewPath("parquet")]),
                 ]
@@ -82,19 +92,20 @@ internal static class DataOperations
                 verb,
                 sizes,
                 [
-                    Way.Of(
-                        Callers.Grains,
-                        rows => silo.RemoteGrains.GetGrain<IDatasetImportGrain>(NextName()).ImportRowsAsync(rows, options)
+                    Way.Of(Callers.Grains, rows =>
+                        silo.RemoteGrains.GetGrain<IDatasetImportGrain>(NextName())
+                            .ImportRowsAsync(rows, options)
                     ),
-                    new(
-                        Callers.Http,
-                        rows =>
-                        {
-                            var file = Write(rows);
-                            return Task.FromResult<Func<Task>>(() => datasets.ImportAsync(NextName(), [file], options));
-                        }
+                    new(Callers.Http, rows =>
+                    {
+                        var file = Write(rows);
+                        return Task.FromResult<Func<Task>>(() =>
+                            datasets.ImportAsync(NextName(), [file], options)
+                        );
+                    }),
+                    callers.Python(
+                        $"client.{verb}_dataset({(isAppend ? $"'{Dataset}'" : "name")}, rows)"
                     ),
-                    callers.Python($"client.{verb}_dataset({(isAppend ? $"'{Dataset}'" : "name")}, rows)"),
                     callers.Oml(rows => ["dataset", verb, NextName(), Write(rows)]),
                 ]
             )
@@ -127,21 +138,33 @@ internal static class DataOperations
                 silo.Callers.Python(
                     $"client.import_dataset(name, rows); client.train('model: ' + name + '\\ndataset: ' + name + '\\n{Features}\\n{Target}\\nmodel_type: trees')"
                 ),
-                new(
-                    "oml",
-                    async rows =>
+                new("oml", async rows =>
+                {
+                    var name = silo.NewName("trained");
+                    var config = silo.Write(
+                        [
+                            $"model: {name}",
+                            $"dataset: {name}",
+                            Features,
+                            Target,
+                            "model_type: trees",
+                        ],
+                        "yaml"
+                    );
+                    var import = await silo
+                        .Callers.Oml(_ =>
+                            ["dataset", "import", name, silo.Write(Booking.ToCsv(rows))]
+                        )
+                        .Prepare(rows);
+                    var run = await silo
+                        .Callers.Oml(_ => ["train", config, "--follow"])
+                        .Prepare(rows);
+                    return async () =>
                     {
-                        var name = silo.NewName("trained");
-                        var config = silo.Write([$"model: {name}", $"dataset: {name}", Features, Target, "model_type: trees"], "yaml");
-                        var import = await silo.Callers.Oml(_ => ["dataset", "import", name, silo.Write(Booking.ToCsv(rows))]).Prepare(rows);
-                        var run = await silo.Callers.Oml(_ => ["train", config, "--follow"]).Prepare(rows);
-                        return async () =>
-                        {
-                            await import();
-                            await run();
-                        };
-                    }
-                ),
+                        await import();
+                        await run();
+                    };
+                }),
             ]
         )
         {

@@ -23,8 +23,12 @@ internal static class DeviceOperations
         var fleet = silo.Own(new BenchDevices(silo.Url));
         await fleet.GrowAsync(Math.Max(Cohort, silo.State / RowsPerDevice), CancellationToken.None);
 
-        var grpc = new DeviceService.DeviceServiceClient(silo.Own(GrpcChannel.ForAddress(silo.GrpcUrl)));
-        var device = await grpc.RegisterAsync(new() { Secret = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32)) });
+        var grpc = new DeviceService.DeviceServiceClient(
+            silo.Own(GrpcChannel.ForAddress(silo.GrpcUrl))
+        );
+        var device = await grpc.RegisterAsync(
+            new() { Secret = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32)) }
+        );
         Metadata token = new() { { "authorization", $"Bearer {device.Token}" } };
         return
         [
@@ -33,10 +37,19 @@ internal static class DeviceOperations
                 Operation.One,
                 [
                     Way.Of(Callers.Grpc, _ => grpc.CheckInAsync(new(), token).ResponseAsync),
-                    silo.Callers.Send(HttpMethod.Post, "fl/v1/check-in", _ => new { protocol = 1 }, device.Token),
+                    silo.Callers.Send(
+                        HttpMethod.Post,
+                        "fl/v1/check-in",
+                        _ => new { protocol = 1 },
+                        device.Token
+                    ),
                 ]
             ),
-            new("a job of five rounds with uploads", [Cohort], [Way.Of(Callers.Http, _ => RunJobAsync())])
+            new(
+                "a job of five rounds with uploads",
+                [Cohort],
+                [Way.Of(Callers.Http, _ => RunJobAsync())]
+            )
             {
                 IsSingleCall = true,
             },
@@ -46,7 +59,13 @@ internal static class DeviceOperations
         {
             using var done = new CancellationTokenSource();
             var work = fleet.Work(Cohort, done.Token);
-            await RoundsBench.RunJobAsync(silo.Client, silo.NewName("job"), Cohort, rounds: 5, done.Token);
+            await RoundsBench.RunJobAsync(
+                silo.Client,
+                silo.NewName("job"),
+                Cohort,
+                rounds: 5,
+                done.Token
+            );
             await done.CancelAsync();
             await work;
         }

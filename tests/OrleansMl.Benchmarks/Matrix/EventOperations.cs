@@ -16,11 +16,10 @@ internal static class EventOperations
         var grain = silo.RemoteGrains.GetGrain<ITopicGrain>(Topic);
         Way[] others =
         [
-            silo.Callers.Send(
-                HttpMethod.Post,
-                $"api/v1/topics/{Topic}/events",
-                rows => new { events = rows.Select(row => new { id = row.Id, data = row }) }
-            ),
+            silo.Callers.Send(HttpMethod.Post, $"api/v1/topics/{Topic}/events", rows => new
+            {
+                events = rows.Select(row => new { id = row.Id, data = row }),
+            }),
             silo.Callers.Oml(rows =>
                 [
                     "topic",
@@ -28,7 +27,9 @@ internal static class EventOperations
                     Topic,
                     "--file",
                     silo.Write(
-                        rows.Select(row => JsonSerializer.Serialize(new { id = row.Id, data = row })),
+                        rows.Select(row =>
+                            JsonSerializer.Serialize(new { id = row.Id, data = row })
+                        ),
                         "jsonl"
                     ),
                 ]
@@ -52,17 +53,15 @@ internal static class EventOperations
                 "publish",
                 [100],
                 [
-                    Way.Of(
-                        Callers.Grains,
-                        rows =>
-                            grain.PublishAsync(
-                                Array.ConvertAll(rows, row => new EventMessage
-                                {
-                                    Id = row.Id,
-                                    Data = JsonSerializer.SerializeToUtf8Bytes(row),
-                                }),
-                                CancellationToken.None
-                            )
+                    Way.Of(Callers.Grains, rows =>
+                        grain.PublishAsync(
+                            Array.ConvertAll(rows, row => new EventMessage
+                            {
+                                Id = row.Id,
+                                Data = JsonSerializer.SerializeToUtf8Bytes(row),
+                            }),
+                            CancellationToken.None
+                        )
                     ),
                     Way.Of(Callers.Http, rows => SendAsync(silo, Topic, rows)),
                     .. others,
@@ -152,7 +151,11 @@ internal static class EventOperations
             await SendAsync(silo, topic, rows);
     }
 
-    private static Task<IReadOnlyList<EventReceipt>> SendAsync(MatrixSilo silo, string topic, Booking[] rows) =>
+    private static Task<IReadOnlyList<EventReceipt>> SendAsync(
+        MatrixSilo silo,
+        string topic,
+        Booking[] rows
+    ) =>
         silo.Client.Topics.PublishAsync(
             topic,
             Array.ConvertAll(rows, row => new EventRequest

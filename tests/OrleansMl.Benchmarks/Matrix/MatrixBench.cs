@@ -47,7 +47,9 @@ internal static class MatrixBench
     )
     {
         var problem = await PythonPeer.FindProblemAsync(options, ["pandas"], cancellationToken);
-        List<BenchRow> others = problem is null ? [] : [BenchRow.Skipped(Callers.PythonClient, problem)];
+        List<BenchRow> others = problem is null
+            ? []
+            : [BenchRow.Skipped(Callers.PythonClient, problem)];
         DatabaseProvider[] providers = options.IsSmokeTest
             ? [DatabaseProvider.Sqlite]
             : [DatabaseProvider.Sqlite, DatabaseProvider.PostgreSql];
@@ -56,7 +58,12 @@ internal static class MatrixBench
         List<Cell> cells = [];
         foreach (var provider in Select(providers, each => $"{each}", options))
         {
-            await using var small = await MatrixSilo.StartAsync(provider, state, options, cancellationToken);
+            await using var small = await MatrixSilo.StartAsync(
+                provider,
+                state,
+                options,
+                cancellationToken
+            );
             await using var large = options.IsSmokeTest
                 ? null
                 : await MatrixSilo.StartAsync(provider, Growth * state, options, cancellationToken);
@@ -66,8 +73,14 @@ internal static class MatrixBench
                 try
                 {
                     var operations = await setUp(small);
-                    foreach (var pair in operations.Zip(large is null ? operations : await setUp(large)))
-                        await MeasureAsync(provider, new(small, pair.First), new(large ?? small, pair.Second));
+                    foreach (
+                        var pair in operations.Zip(large is null ? operations : await setUp(large))
+                    )
+                        await MeasureAsync(
+                            provider,
+                            new(small, pair.First),
+                            new(large ?? small, pair.Second)
+                        );
                 }
                 catch (Exception error) when (!cancellationToken.IsCancellationRequested)
                 {
@@ -81,11 +94,25 @@ internal static class MatrixBench
         {
             var operation = small.Operation;
             foreach (var rows in operation.Sizes)
-            foreach (var (index, way) in Select([.. operation.Ways.Index()], way => way.Item.Interface, options))
+            foreach (
+                var (index, way) in Select(
+                    [.. operation.Ways.Index()],
+                    way => way.Item.Interface,
+                    options
+                )
+            )
             {
                 if (way.Interface is not Callers.PythonClient || problem is null)
                 {
-                    Cell cell = new($"{provider}", operation.Name, rows, way.Interface, operation.ReadsState || way.ReadsState, [], []);
+                    Cell cell = new(
+                        $"{provider}",
+                        operation.Name,
+                        rows,
+                        way.Interface,
+                        operation.ReadsState || way.ReadsState,
+                        [],
+                        []
+                    );
                     await FillAsync(cell, index, small, large, options);
                     cells.Add(cell);
                 }
@@ -97,11 +124,19 @@ internal static class MatrixBench
     private static T[] Select<T>(T[] items, Func<T, string> getName, BenchOptions options)
     {
         var names = options.Only?.Split(',') ?? [];
-        var named = Array.FindAll(items, item => names.Contains(getName(item), StringComparer.OrdinalIgnoreCase));
+        var named = Array.FindAll(items, item =>
+            names.Contains(getName(item), StringComparer.OrdinalIgnoreCase)
+        );
         return named is [] ? items : named;
     }
 
-    private static async Task FillAsync(Cell cell, int way, Side small, Side large, BenchOptions options)
+    private static async Task FillAsync(
+        Cell cell,
+        int way,
+        Side small,
+        Side large,
+        BenchOptions options
+    )
     {
         var calls = options.IsSmokeTest ? 1 : await WarmUpAsync(large, way, cell.Rows);
         if (!options.IsSmokeTest)
@@ -116,7 +151,10 @@ internal static class MatrixBench
         } while (cell.Small.Count < options.Rounds * (cell.Grows && !options.IsSmokeTest ? 3 : 1));
 
         await Console.Error.WriteLineAsync(
-            string.Create(CultureInfo.InvariantCulture, $"{cell.Name}: {cell.Cost:N0} µs, × {cell.Growth:0.00}")
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{cell.Name}: {cell.Cost:N0} µs, × {cell.Growth:0.00}"
+            )
         );
     }
 
@@ -128,12 +166,20 @@ internal static class MatrixBench
         var spent = TimeSpan.Zero;
         for (var made = 0; spent + cost < MaxWarmUpCost; )
         {
-            var calls = (int)Math.Clamp(RoundCost / cost, 1, side.Operation.IsSingleCall ? 1 : MaxWarmUpRows / rows);
+            var calls = (int)
+                Math.Clamp(
+                    RoundCost / cost,
+                    1,
+                    side.Operation.IsSingleCall ? 1 : MaxWarmUpRows / rows
+                );
             var compiled = JitInfo.GetCompiledMethodCount();
             cost = await side.RunAsync(way, rows, calls);
             spent += cost * calls;
             made += calls;
-            if (made >= MinWarmUpCalls && JitInfo.GetCompiledMethodCount() - compiled < MaxCompiledMethods)
+            if (
+                made >= MinWarmUpCalls
+                && JitInfo.GetCompiledMethodCount() - compiled < MaxCompiledMethods
+            )
                 break;
         }
         return (int)Math.Clamp(RoundCost / cost, 1, most);
@@ -152,16 +198,13 @@ internal static class MatrixBench
             foreach (var batch in batches.Chunk(rows))
                 prepared.Add(await Operation.Ways[way].Prepare(batch));
 
-            var cost = await CpuMeter.MeasureAsync(
-                Silo.Database,
-                async () =>
-                {
-                    foreach (var call in prepared)
-                        await call();
-                    if (Operation.After is { } after)
-                        await after();
-                }
-            );
+            var cost = await CpuMeter.MeasureAsync(Silo.Database, async () =>
+            {
+                foreach (var call in prepared)
+                    await call();
+                if (Operation.After is { } after)
+                    await after();
+            });
             return cost / calls;
         }
     }

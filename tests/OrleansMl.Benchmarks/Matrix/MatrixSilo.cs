@@ -117,7 +117,9 @@ internal sealed class MatrixSilo : IAsyncDisposable
         [
             .. Enumerable
                 .Range(0, count)
-                .Select(_ => Booking.Draw(_random, $"{_random.Next():x8}-{_drawn++}", _guests, now)),
+                .Select(_ =>
+                    Booking.Draw(_random, $"{_random.Next():x8}-{_drawn++}", _guests, now)
+                ),
         ];
     }
 

@@ -28,8 +28,18 @@ internal static class PredictionOperations
             Windows =
             [
                 new(row => row.Guest, TimeSpan.FromDays(7)),
-                new(row => row.Guest, TimeSpan.FromDays(90), WindowAggregation.Sum, row => row.Nights),
-                new(row => row.Guest, TimeSpan.FromDays(90), WindowAggregation.Mean, row => row.Rate),
+                new(
+                    row => row.Guest,
+                    TimeSpan.FromDays(90),
+                    WindowAggregation.Sum,
+                    row => row.Nights
+                ),
+                new(
+                    row => row.Guest,
+                    TimeSpan.FromDays(90),
+                    WindowAggregation.Mean,
+                    row => row.Rate
+                ),
             ],
         };
 
@@ -54,7 +64,14 @@ internal static class PredictionOperations
                         withGrpc: true
                     ),
                     callers.Oml(rows =>
-                        ["predict", Model, "--file", WriteJson(silo, rows), "--explain", "shapley-sampling"]
+                        [
+                            "predict",
+                            Model,
+                            "--file",
+                            WriteJson(silo, rows),
+                            "--explain",
+                            "shapley-sampling",
+                        ]
                     ),
                 ]
             ),
@@ -81,14 +98,19 @@ internal static class PredictionOperations
                             throw new InvalidOperationException("An outcome was not accepted.");
                     };
                 }),
-                callers.Python($"client.report_outcomes('{Model}', rows, key='Id', label='Cancelled')"),
+                callers.Python(
+                    $"client.report_outcomes('{Model}', rows, key='Id', label='Cancelled')"
+                ),
                 callers.Oml(rows =>
                     [
                         "model",
                         "feedback",
                         Model,
                         "--file",
-                        silo.Write(["key,label", .. rows.Select(row => $"{row.Id},{LabelOf(row)}")]),
+                        silo.Write([
+                            "key,label",
+                            .. rows.Select(row => $"{row.Id},{LabelOf(row)}"),
+                        ]),
                     ]
                 ),
             ]
@@ -104,8 +126,12 @@ internal static class PredictionOperations
                 Sizes = [100],
                 Ways =
                 [
-                    Way.Of(Callers.Grains, rows => traffic.FeedbackAsync(ToOutcomes(rows), CancellationToken.None)),
-                    Way.Of(Callers.Http, rows => silo.Client.Models.SendFeedbackAsync(Model, ToOutcomes(rows))),
+                    Way.Of(Callers.Grains, rows =>
+                        traffic.FeedbackAsync(ToOutcomes(rows), CancellationToken.None)
+                    ),
+                    Way.Of(Callers.Http, rows =>
+                        silo.Client.Models.SendFeedbackAsync(Model, ToOutcomes(rows))
+                    ),
                     .. report.Ways.TakeLast(2),
                 ],
             },
@@ -199,7 +225,14 @@ internal static class PredictionOperations
         );
         while ((await silo.Client.Features.GetAsync(View)).Published is null)
             await Task.Delay(PollInterval, TimeProvider.System);
-        await TrainAsync(silo.Ml, Model, Options with { Yaml = $"features: [{View}]\ntime: Booked" });
+        await TrainAsync(
+            silo.Ml,
+            Model,
+            Options with
+            {
+                Yaml = $"features: [{View}]\ntime: Booked",
+            }
+        );
         return
         [
             Predict(silo, "predict with features", Model, nameof(Booking.Guest)),
@@ -213,7 +246,9 @@ internal static class PredictionOperations
                         return rows => view.ReadAsync(new(rows[0].Guest, null, null));
                     }),
                     silo.Callers.Python($"client.read_features('{View}', rows[['Guest']])"),
-                    silo.Callers.Oml(rows => ["feature-view", "read", View, $"Guest={rows[0].Guest}"]),
+                    silo.Callers.Oml(rows =>
+                        ["feature-view", "read", View, $"Guest={rows[0].Guest}"]
+                    ),
                 ]
             ),
         ];
@@ -272,13 +307,14 @@ internal static class PredictionOperations
             Operation.OneAndMany,
             [
                 .. silo.Callers.Typed(ml => ToCall(Bind(ml, model)), withGrpc: true),
-                silo.Callers.Send(
-                    HttpMethod.Post,
-                    $"api/v1/models/{model}/predict",
-                    rows => new { instances = ToInstances(rows, key) }
-                ),
+                silo.Callers.Send(HttpMethod.Post, $"api/v1/models/{model}/predict", rows => new
+                {
+                    instances = ToInstances(rows, key),
+                }),
                 silo.Callers.Python($"client.predict('{model}', rows)"),
-                silo.Callers.Oml(rows => ["predict", model, "--file", silo.Write(Booking.ToCsv(rows))]),
+                silo.Callers.Oml(rows =>
+                    ["predict", model, "--file", silo.Write(Booking.ToCsv(rows))]
+                ),
             ]
         );
 

@@ -27,7 +27,8 @@ internal static partial class ProcessTree
                 time += ReadClock(id);
             if (id == processId || fields[1] == processId)
                 time += TimeSpan.FromSeconds(
-                    fields[13..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture)) / TicksPerSecond
+                    fields[13..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture))
+                        / TicksPerSecond
                 );
         }
         return time;
@@ -66,7 +67,8 @@ internal static partial class ProcessTree
     {
         var time = stackalloc long[2];
         return GetTime(clock, time) == 0
-            ? TimeSpan.FromSeconds(time[0]) + TimeSpan.FromTicks(time[1] / TimeSpan.NanosecondsPerTick)
+            ? TimeSpan.FromSeconds(time[0])
+                + TimeSpan.FromTicks(time[1] / TimeSpan.NanosecondsPerTick)
             : null;
     }
 

@@ -5,7 +5,11 @@ using OrleansMl.Services.Monitoring;
 namespace OrleansMl.Benchmarks.Typed;
 
 /// <summary>What tracking and windows add to the CPU time of a typed prediction, on PostgreSQL. Models with and without them take turns.</summary>
-internal sealed class AddedCostBench(TypedApp app, BenchOptions options, CancellationToken cancellationToken)
+internal sealed class AddedCostBench(
+    TypedApp app,
+    BenchOptions options,
+    CancellationToken cancellationToken
+)
 {
     public const string TrackingPart = "tracking";
     public const string WindowsPart = "windows";
@@ -39,14 +43,19 @@ internal sealed class AddedCostBench(TypedApp app, BenchOptions options, Cancell
 
     private readonly Random _random = new(3);
 
-    public static async Task<BenchReport> RunAsync(BenchOptions options, CancellationToken cancellationToken)
+    public static async Task<BenchReport> RunAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    )
     {
         await using var app = await TypedApp.CreateAsync(cancellationToken);
         await app.StartAsync(_ => { }, cancellationToken);
         var bench = new AddedCostBench(app, options, cancellationToken);
         return new(
             BenchReport.DescribeMachine(),
-            options.Only is TrackingPart ? await bench.CompareTrackingAsync() : [await bench.CompareWindowsAsync()]
+            options.Only is TrackingPart
+                ? await bench.CompareTrackingAsync()
+                : [await bench.CompareWindowsAsync()]
         );
     }
 
@@ -54,12 +63,30 @@ internal sealed class AddedCostBench(TypedApp app, BenchOptions options, Cancell
     {
         var untracked = await TrainAsync("untracked", Plain, policy: null);
         var byId = await TrainAsync("by-id", Plain, new() { Durable = false });
-        var byKey = await TrainAsync("by-key", Plain, new() { Durable = false, Key = nameof(CustomerRow.Case) });
+        var byKey = await TrainAsync(
+            "by-key",
+            Plain,
+            new() { Durable = false, Key = nameof(CustomerRow.Case) }
+        );
         var calls = options.Scaled(40_000, min: 10);
         return
         [
-            await CompareAsync("durable: false, against no tracking", byId, untracked, calls, callers: 1, limit: 1.5),
-            await CompareAsync("the same with a key", byKey, untracked, calls, callers: 1, limit: 1.5),
+            await CompareAsync(
+                "durable: false, against no tracking",
+                byId,
+                untracked,
+                calls,
+                callers: 1,
+                limit: 1.5
+            ),
+            await CompareAsync(
+                "the same with a key",
+                byKey,
+                untracked,
+                calls,
+                callers: 1,
+                limit: 1.5
+            ),
         ];
     }
 
@@ -92,7 +119,9 @@ internal sealed class AddedCostBench(TypedApp app, BenchOptions options, Cancell
         if (policy is null)
             return predictor;
 
-        await app.Get<IGrainFactory>().GetGrain<IModelRetrainingGrain>(model).StartAsync(policy, "bench", cancellationToken);
+        await app.Get<IGrainFactory>()
+            .GetGrain<IModelRetrainingGrain>(model)
+            .StartAsync(policy, "bench", cancellationToken);
         await app.AwaitCycleAsync(model, cancellationToken);
 
         // A predictor learns of the key when it next reads the model's description.
@@ -117,7 +146,11 @@ internal sealed class AddedCostBench(TypedApp app, BenchOptions options, Cancell
         );
 
     /// <summary>Measures calls until their predictions are stored and monitored.</summary>
-    private Task<TypedCost> MeasureAsync(IPredictor<CustomerRow, bool> predictor, int calls, int callers)
+    private Task<TypedCost> MeasureAsync(
+        IPredictor<CustomerRow, bool> predictor,
+        int calls,
+        int callers
+    )
     {
         var now = TimeProvider.System.GetUtcNow().UtcDateTime;
         var shares = Enumerable
@@ -126,15 +159,14 @@ internal sealed class AddedCostBench(TypedApp app, BenchOptions options, Cancell
             .Index()
             .GroupBy(each => each.Index % callers, each => each.Item)
             .ToList();
-        return app.MeasureAsync(
-            calls,
-            async () =>
-            {
-                await Task.WhenAll(shares.Select(share => Task.Run(() => CallAsync(share), cancellationToken)));
-                await app.Get<PredictionLog>().FlushAsync(cancellationToken);
-                app.Get<CallWatcher>().Drain();
-            }
-        );
+        return app.MeasureAsync(calls, async () =>
+        {
+            await Task.WhenAll(
+                shares.Select(share => Task.Run(() => CallAsync(share), cancellationToken))
+            );
+            await app.Get<PredictionLog>().FlushAsync(cancellationToken);
+            app.Get<CallWatcher>().Drain();
+        });
 
         async Task CallAsync(IEnumerable<CustomerRow> rows)
         {

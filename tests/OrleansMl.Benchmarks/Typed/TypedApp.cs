@@ -122,26 +122,28 @@ internal sealed class TypedApp(BenchDatabase database) : IAsyncDisposable
         var stored = await CountStoredAsync(cancellationToken);
         return await MeasureAsync(count, async () =>
         {
-        if (work is TypedWork.Untracked or TypedWork.Tracked or TypedWork.LoneCaller)
-            Accuracy = (double)await grain.PredictAsync(count) / count;
-        if (work is TypedWork.Tracked)
-            await WaitUntilStoredAsync(stored + count, cancellationToken);
+            if (work is TypedWork.Untracked or TypedWork.Tracked or TypedWork.LoneCaller)
+                Accuracy = (double)await grain.PredictAsync(count) / count;
+            if (work is TypedWork.Tracked)
+                await WaitUntilStoredAsync(stored + count, cancellationToken);
 
-        var accepted = work switch
-        {
-            TypedWork.Outcomes => await grain.ReportAsync(count, Callers),
-            TypedWork.Cases => await grain.RunCasesAsync(count, Callers, rowsPerCall: 1),
-            TypedWork.Batches => await grain.RunCasesAsync(count, BatchCallers, BatchRows),
-            _ => count,
-        };
-        if (accepted != count)
-            throw new InvalidOperationException($"{accepted} of {count} outcomes were accepted.");
+            var accepted = work switch
+            {
+                TypedWork.Outcomes => await grain.ReportAsync(count, Callers),
+                TypedWork.Cases => await grain.RunCasesAsync(count, Callers, rowsPerCall: 1),
+                TypedWork.Batches => await grain.RunCasesAsync(count, BatchCallers, BatchRows),
+                _ => count,
+            };
+            if (accepted != count)
+                throw new InvalidOperationException(
+                    $"{accepted} of {count} outcomes were accepted."
+                );
 
-        if (work is TypedWork.Cases or TypedWork.Batches)
-        {
-            _cases += count;
-            await _loop!.WaitForRowsAsync(count, cancellationToken);
-        }
+            if (work is TypedWork.Cases or TypedWork.Batches)
+            {
+                _cases += count;
+                await _loop!.WaitForRowsAsync(count, cancellationToken);
+            }
         });
     }
 

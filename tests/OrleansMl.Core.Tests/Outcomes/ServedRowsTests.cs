@@ -53,9 +53,18 @@ public sealed class ServedRowsTests
 
         Assert.Equal(
             [
-                ("""{"order":"a","place":[1,null],"seen":"1970-01-02","member":true,"weight":0.1}""", "a"),
-                ("""{"place":[2.5,3],"member":false,"count":1152921504606846977,"city":"Kö\"ln"}""", null),
-                ("""{"order":"c","place":[4,5],"seen":"1970-01-01 00:00:01","member":true,"count":7}""", "c"),
+                (
+                    """{"order":"a","place":[1,null],"seen":"1970-01-02","member":true,"weight":0.1}""",
+                    "a"
+                ),
+                (
+                    """{"place":[2.5,3],"member":false,"count":1152921504606846977,"city":"Kö\"ln"}""",
+                    null
+                ),
+                (
+                    """{"order":"c","place":[4,5],"seen":"1970-01-01 00:00:01","member":true,"count":7}""",
+                    "c"
+                ),
             ],
             ServedRows.Write(Signature, Inputs, call, "order", rows: 3)
         );
@@ -65,13 +74,20 @@ public sealed class ServedRowsTests
     public void An_input_can_be_the_key() =>
         Assert.Equal(
             [null, "1152921504606846977", "7"],
-            ServedRows.Write(Signature, Inputs, new("m", ""), "count", rows: 3).Select(row => row.Key)
+            ServedRows
+                .Write(Signature, Inputs, new("m", ""), "count", rows: 3)
+                .Select(row => row.Key)
         );
 
     private static byte[] Bytes<T>(params T[] values)
         where T : struct => MemoryMarshal.AsBytes(values.AsSpan()).ToArray();
 
-    private static InferenceTensor Tensor(string name, string datatype, byte[] data, int width = 1) =>
+    private static InferenceTensor Tensor(
+        string name,
+        string datatype,
+        byte[] data,
+        int width = 1
+    ) =>
         new()
         {
             Name = name,

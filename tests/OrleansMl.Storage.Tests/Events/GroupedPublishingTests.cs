@@ -85,7 +85,10 @@ public sealed class GroupedPublishingTests(PostgresServer postgres)
 
         static object Describe(LoggedEvent each) =>
             (
-                each with { Message = each.Message with { Data = default } },
+                each with
+                {
+                    Message = each.Message with { Data = default },
+                },
                 Encoding.UTF8.GetString(each.Message.Data.Span)
             );
     }

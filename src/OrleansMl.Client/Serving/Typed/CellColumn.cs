@@ -184,7 +184,10 @@ internal sealed class CellColumn<TRow> : InputColumn<TRow>
 
         if (notes is not null && _categories is not null)
             CheckCategory(Cells.ToCategory(value), member, notes, row);
-        else if (notes is not null && _input.Plausible?.Excludes(value as float? ?? Cells.ToNumber(value)) == true)
+        else if (
+            notes is not null
+            && _input.Plausible?.Excludes(value as float? ?? Cells.ToNumber(value)) == true
+        )
             notes.Add(
                 row,
                 $"implausible {member.Name}",

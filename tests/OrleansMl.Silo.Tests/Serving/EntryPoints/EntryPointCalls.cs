@@ -11,8 +11,8 @@ using OrleansMl.Contracts.Serving.Forecasts;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Learners;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Hosting.Applications;
 using OrleansMl.Core.Events;
+using OrleansMl.Hosting.Applications;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Recommendations;
 
