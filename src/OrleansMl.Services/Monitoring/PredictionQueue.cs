@@ -1,12 +1,11 @@
+using OrleansMl.Core.Operations;
+
 namespace OrleansMl.Services.Monitoring;
 
 /// <summary>One model's unstored predictions. The callers that arrive during one write share the next. Thread-safe.</summary>
 /// <param name="write">Stores predictions, and removes each from the list once it is stored. It must not throw.</param>
 internal sealed class PredictionQueue(Func<List<QueuedPrediction>, Task> write)
 {
-    private const int CallersPerLingerMillisecond = 8;
-    private const int MaxLingerMilliseconds = 5;
-
     private static readonly Task<bool> Stored = Task.FromResult(true);
 
     private readonly Lock _lock = new();
@@ -68,14 +67,12 @@ internal sealed class PredictionQueue(Func<List<QueuedPrediction>, Task> write)
                 _current = null;
             }
 
-            // The callers of a large group get a moment to come back. They would otherwise just miss the next write.
-            var took = (int)TimeProvider.System.GetElapsedTime(began).TotalMilliseconds;
-            var linger = Math.Min(
-                waiters / CallersPerLingerMillisecond,
-                Math.Min(took, MaxLingerMilliseconds)
+            await GroupLinger.WaitAsync(
+                waiters,
+                TimeProvider.System.GetElapsedTime(began),
+                () => Volatile.Read(ref _waiters),
+                TimeProvider.System
             );
-            if (linger > 0)
-                await Task.Delay(TimeSpan.FromMilliseconds(linger), TimeProvider.System);
         }
     }
 

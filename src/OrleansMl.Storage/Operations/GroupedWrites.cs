@@ -1,5 +1,6 @@
 using System.Data.Common;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Storage.Operations;
 
@@ -20,9 +21,6 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
 )
     where TKey : notnull
 {
-    private const int CallersPerLingerMillisecond = 4;
-    private const int MaxLingerMilliseconds = 10;
-
     // SQLite's other writers poll for its lock, and would never find it free between back-to-back transactions.
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(4);
@@ -172,25 +170,18 @@ internal sealed class GroupedWrites<TKey, TItem, TResult>(
         _turnStart = PauseClock.GetTimestamp();
     }
 
-    /// <summary>
-    /// Gives many concurrent callers a moment to come back. They would otherwise just miss the next group, and so use only every
-    /// second flush. Those that wait already count too, or callers that trickle in from another step would keep the groups small.
-    /// </summary>
     private Task LingerAsync(TKey key, Request[] group, TimeSpan duration)
     {
-        lock (_lock)
-            group =
-            [
-                .. group,
-                .. _queues[key].Take(CallersPerLingerMillisecond * MaxLingerMilliseconds),
-            ];
-
         var hasRoom = group.Length < MaxItems && group.Sum(request => request.Size) < maxSize / 4;
-        var limit = Math.Min((int)duration.TotalMilliseconds, MaxLingerMilliseconds);
-        var milliseconds = Math.Min(group.Length / CallersPerLingerMillisecond, limit);
-        return hasRoom && milliseconds > 0
-            ? Task.Delay(TimeSpan.FromMilliseconds(milliseconds), PauseClock)
+        return hasRoom
+            ? GroupLinger.WaitAsync(group.Length, duration, CountWaiting, PauseClock)
             : Task.CompletedTask;
+
+        int CountWaiting()
+        {
+            lock (_lock)
+                return _queues[key].Count;
+        }
     }
 
     /// <summary>Returns null if nothing waits. The key's next item then starts a new writer.</summary>
