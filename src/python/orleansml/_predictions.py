@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from http.client import HTTPResponse, IncompleteRead
 from itertools import chain, islice
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal, TypeAlias, cast
 from urllib.parse import quote, unquote
 
 import numpy as np
@@ -188,12 +188,14 @@ def _plain_arrays(columns: Columns, version: Json, kept: set[str]) -> _instances
 
 
 def _plain_array(name: str, column: "pd.Series[Any]", tensor: Json) -> npt.NDArray[Any]:
-    values = (column if len(column) <= CHUNK_ROWS else column.iloc[:CHUNK_ROWS]).to_numpy(object)
+    column = column if len(column) <= CHUNK_ROWS else column.iloc[:CHUNK_ROWS]
+    # Converting cell by cell is what makes JSON slow, so NumPy's own types stay.
+    values = column.to_numpy(None if isinstance(column.dtype, np.dtype) and column.dtype.kind in "biufM" else object)
     present = values[~pd.isna(values)]
     kind = pd.api.types.infer_dtype(present)
     if kind == "string" and tensor.get("kind") == "date" and all(map(_ISO_DATE.fullmatch, present)):
         kind = "datetime"
-    expected = {"datetime"} if tensor.get("kind") == "date" else _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS)
+    expected = {"datetime", "datetime64"} if tensor.get("kind") == "date" else _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS)
     if kind != "empty" and kind not in expected and not (tensor is _KEY and kind == "integer"):
         raise InvalidInputError(f"Column {name!r} has {kind} values, but its input is {tensor['datatype']}.")
     if len(present) < len(values) and not (tensor.get("allowsMissing") or tensor.get("feature")):
@@ -202,6 +204,8 @@ def _plain_array(name: str, column: "pd.Series[Any]", tensor: Json) -> npt.NDArr
         raise InvalidInputError(f"Column {name!r} has infinite values.")
     if kind == "string" and not all(value.strip() for value in present):
         raise InvalidInputError(f"Column {name!r} has blank strings.")
+    if values.dtype.kind == "M":
+        return np.where(np.isnat(values), cast(Any, None), np.datetime_as_string(values, "us"))
     return values
 
 
