@@ -2,7 +2,7 @@ namespace OrleansMl.Core.Operations;
 
 /// <summary>
 /// The pause between two group commits. It gives many concurrent callers a moment to come back, who would otherwise just miss the next
-/// group. A few callers never wait.
+/// group. A few callers never wait, and neither do those of commits that take under a millisecond.
 /// </summary>
 public static class GroupLinger
 {
@@ -23,11 +23,11 @@ public static class GroupLinger
         ArgumentNullException.ThrowIfNull(time);
         var waiting = countWaiting();
         var milliseconds = Math.Min((served + waiting) / CallersPerMillisecond, MaxMilliseconds);
-        if (milliseconds == 0)
+        var step = Math.Min((int)commit.TotalMilliseconds, milliseconds);
+        if (step == 0)
             return;
 
         var began = time.GetTimestamp();
-        var step = Math.Clamp((int)commit.TotalMilliseconds, 1, milliseconds);
         do
         {
             await Task.Delay(TimeSpan.FromMilliseconds(step), time);
