@@ -428,9 +428,10 @@ def test_a_model_that_replaces_a_deleted_one_is_described_again(silo):
     sizes = pd.DataFrame({"size": np.arange(60.0)})
     for labels in ([1, 2], ["1", "2"]):
         client.import_dataset(name, sizes.assign(kind=np.repeat(labels, 30)))
-        client.train(
-            model=name, dataset=name, input_features="all", output_features=[{"name": "kind", "type": "category"}]
-        )
+        with pytest.warns(orleansml.TrainingWarning, match="leakage"):
+            client.train(
+                model=name, dataset=name, input_features="all", output_features=[{"name": "kind", "type": "category"}]
+            )
 
         assert client.predict(name, sizes[:1]).prediction.tolist() == labels[:1]
         for kind in ("model", "dataset"):
