@@ -1,5 +1,6 @@
 """Connections that successive calls share, and that notice a gateway whose packets are dropped."""
 
+import atexit
 import functools
 import http.client
 import os
@@ -103,6 +104,12 @@ def keep_connection(response: http.client.HTTPResponse) -> None:
         connection, response.connection = response.connection, None
         connection.idle_since = time.monotonic()
         _idle.append(connection)
+
+
+@atexit.register
+def _close_idle() -> None:
+    for connection in _idle:
+        connection.close()
 
 
 @functools.lru_cache(maxsize=1)
