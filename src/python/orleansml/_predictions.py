@@ -195,7 +195,11 @@ def _plain_array(name: str, column: "pd.Series[Any]", tensor: Json) -> npt.NDArr
     kind = pd.api.types.infer_dtype(present)
     if kind == "string" and tensor.get("kind") == "date" and all(map(_ISO_DATE.fullmatch, present)):
         kind = "datetime"
-    expected = {"datetime", "datetime64"} if tensor.get("kind") == "date" else _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS)
+    expected = (
+        {"datetime", "datetime64"}
+        if tensor.get("kind") == "date"
+        else _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS)
+    )
     if kind != "empty" and kind not in expected and not (tensor is _KEY and kind == "integer"):
         raise InvalidInputError(f"Column {name!r} has {kind} values, but its input is {tensor['datatype']}.")
     if len(present) < len(values) and not (tensor.get("allowsMissing") or tensor.get("feature")):
